@@ -165,6 +165,11 @@ public final class BrokerConfig {
         return TransactionKeys.read(config);
     }
 
+    /** The audit log. */
+    public AuditConfig audit() {
+        return AuditKeys.read(config);
+    }
+
     public ZooKeeperConfig zooKeeper() {
         return new ZooKeeperConfig(
                 config.value(BrokerKeys.ZOOKEEPER_CONNECT),

@@ -2,10 +2,14 @@ package io.tidemark.server.api;
 
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.model.Access;
+import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.server.audit.Auditor;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -14,6 +18,8 @@ import org.slf4j.LoggerFactory;
 /** Lists and changes ACLs; each change is logged with its author. */
 public final class AclApi {
     private static final Logger LOG = LoggerFactory.getLogger(AclApi.class);
+    /** The audit log has all entries of a change. */
+    private static final int MAX_LOGGED = 20;
 
     private final Store store;
     private final Supplier<AclPolicy> policy;
@@ -45,19 +51,53 @@ public final class AclApi {
         authorizeAlter(caller);
         store.alter(change, validateOnly, outcome -> {
             if (outcome instanceof AclStore.Outcome.Refused refused) {
+                if (!validateOnly) {
+                    audit(caller, change, refused.error());
+                }
                 callback.accept(new Altered(refused.error(), refused.message(), new AclChange(List.of(), List.of())));
             } else if (outcome instanceof AclStore.Outcome.Done done) {
                 AclChange effect = done.effect();
                 if (!validateOnly) {
+                    audit(caller, effect, ErrorCode.NONE);
                     LOG.info(
                             "{} created the ACLs {} and deleted {}",
                             caller.principal(),
-                            effect.create(),
-                            effect.delete());
+                            brief(effect.create()),
+                            brief(effect.delete()));
                 }
                 callback.accept(new Altered(ErrorCode.NONE, "", effect));
             }
         });
+    }
+
+    private static String brief(List<Acl> acls) {
+        return acls.size() <= MAX_LOGGED
+                ? acls.toString()
+                : acls.subList(0, MAX_LOGGED) + " and " + (acls.size() - MAX_LOGGED) + " more";
+    }
+
+    /** A line for each entry, so that a search for a principal or a resource finds it; one for a change that has failed. */
+    private static void audit(Caller caller, AclChange change, ErrorCode error) {
+        Auditor auditor = caller.audit();
+        if (error != ErrorCode.NONE && error.outcome() != ErrorCode.Outcome.UNKNOWN) {
+            auditor.change("AlterAcls", "cluster", error, Map.of());
+            return;
+        }
+        change.create()
+                .forEach(acl -> auditor.change("CreateAcl", Auditor.resource(acl.access()), error, details(acl)));
+        change.delete()
+                .forEach(acl -> auditor.change("DeleteAcl", Auditor.resource(acl.access()), error, details(acl)));
+    }
+
+    private static Map<String, Object> details(Acl acl) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("permission", acl.permission());
+        details.put("principal", acl.principalInWords());
+        details.put("host", acl.host());
+        details.put("operation", acl.access().operation());
+        details.put("prefix", acl.isPrefix());
+        details.put("strict", acl.strict());
+        return details;
     }
 
     /** The check of {@link #alter} alone, so that a transport reports a missing right before a malformed request. */

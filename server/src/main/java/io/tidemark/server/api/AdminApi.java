@@ -77,8 +77,8 @@ public final class AdminApi {
         }
         @SuppressWarnings("unchecked") // serve() files each handler under a kind of the same types.
         Handler<Q, A> handler = (Handler<Q, A>) Objects.requireNonNull(handlers.get(kind), kind.name());
-        handler.handle(
-                caller, request, caller.isRestricted() ? new RedactingResponder<>(caller, responder) : responder);
+        Responder<A> redacting = caller.isRestricted() ? new RedactingResponder<>(caller, responder) : responder;
+        handler.handle(caller, request, AuditedResponder.of(caller, kind, (Message) request, redacting));
     }
 
     private <Q, A extends Message> void serve(AdminRequest<Q, A> kind, Handler<Q, A> handler) {

@@ -202,6 +202,13 @@ public final class AdminRequest<Q, A extends Message> {
         return name.startsWith(VALIDATE);
     }
 
+    /** Whether no request of this kind changes anything. */
+    boolean isReadOnly() {
+        return isValidation()
+                || List.of(DESCRIBE_REPLICAS, LIST_STRAYS, LIST_REASSIGNMENTS, DESCRIBE_BROKERS, CHECK_STOP)
+                        .contains(this);
+    }
+
     /** As in {@code admin.proto}; also a label of the request metrics. */
     public String name() {
         return name;

@@ -4,6 +4,7 @@ import io.tidemark.model.Access;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.audit.Auditor;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +24,8 @@ public final class Caller {
     private final KafkaListenerId kafkaListener;
     private final @Nullable Supplier<AclPolicy> policy;
     private final Consumer<String> onRefusal;
+    private final Auditor auditor;
+    private final String api;
 
     private Caller(
             Principal principal,
@@ -30,13 +33,17 @@ public final class Caller {
             String clientId,
             KafkaListenerId kafkaListener,
             @Nullable Supplier<AclPolicy> policy,
-            Consumer<String> onRefusal) {
+            Consumer<String> onRefusal,
+            Auditor auditor,
+            String api) {
         this.principal = principal;
         this.host = host;
         this.clientId = clientId;
         this.kafkaListener = kafkaListener;
         this.policy = policy;
         this.onRefusal = onRefusal;
+        this.auditor = auditor;
+        this.api = api;
     }
 
     /**
@@ -46,27 +53,37 @@ public final class Caller {
      * @param onRefusal given the reason for each refusal
      */
     public static Caller of(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
-        return new Caller(principal, "", "", KafkaListenerId.UNNAMED, policy, onRefusal);
+        return new Caller(principal, "", "", KafkaListenerId.UNNAMED, policy, onRefusal, Auditor.NONE, "");
     }
 
     /** The same caller; reported refusals name the client id, unless it is empty. */
     public Caller withClientId(String id) {
-        return new Caller(principal, host, id, kafkaListener, policy, onRefusal);
+        return new Caller(principal, host, id, kafkaListener, policy, onRefusal, auditor, api);
     }
 
     /** The same caller, at this IP address. */
     public Caller from(String address) {
-        return new Caller(principal, address, clientId, kafkaListener, policy, onRefusal);
+        return new Caller(principal, address, clientId, kafkaListener, policy, onRefusal, auditor, api);
     }
 
     /** The same caller, connected to that listener. */
     public Caller through(KafkaListenerId listener) {
-        return new Caller(principal, host, clientId, listener, policy, onRefusal);
+        return new Caller(principal, host, clientId, listener, policy, onRefusal, auditor, api);
     }
 
     /** The listener whose addresses it gets in Kafka's protocol. */
     public KafkaListenerId kafkaListener() {
         return kafkaListener;
+    }
+
+    /** The same caller, in a call of that API; its refusals and changes go to the listener's audit log. */
+    public Caller calling(String name, Auditor listener) {
+        return new Caller(principal, host, clientId, kafkaListener, policy, onRefusal, listener, name);
+    }
+
+    /** Records the changes that it makes. Its refusals are recorded here. */
+    public Auditor audit() {
+        return auditor.of(api, principal.name(), host, clientId);
     }
 
     public Principal principal() {
@@ -120,7 +137,7 @@ public final class Caller {
     public Optional<String> refusal(Access needed) {
         return policy == null
                 ? Optional.empty()
-                : policy.get().objection(principal, needed).flatMap(this::refuse);
+                : policy.get().objection(principal, needed).flatMap(why -> refuse(needed, why));
     }
 
     /** Refuses a caller that may do nothing at all. */
@@ -151,6 +168,17 @@ public final class Caller {
     }
 
     public Optional<String> refuse(String why) {
+        audit().denied(why);
+        return report(why);
+    }
+
+    /** Refuses a caller that lacks this right. */
+    public Optional<String> refuse(Access needed, String why) {
+        audit().denied(needed, why);
+        return report(why);
+    }
+
+    private Optional<String> report(String why) {
         onRefusal.accept(clientId.isEmpty() ? why : why + " (client id " + clientId + ")");
         return Optional.of(Responses.brief(why));
     }

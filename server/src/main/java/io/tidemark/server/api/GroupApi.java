@@ -86,9 +86,13 @@ public final class GroupApi {
      * @return to cancel when the caller no longer waits
      */
     public Cancellable call(Caller caller, GroupRequest request, Consumer<Response> callback) {
-        if (!allows(caller, neededOnGroup(request), request.group(), callback)) {
-            return NOTHING_TO_CANCEL;
-        } else if (subject(request) instanceof CommitInTransaction) {
+        return allows(caller, neededOnGroup(request), request.group(), callback)
+                ? run(caller, request, GroupAudit.of(caller, request, callback))
+                : NOTHING_TO_CANCEL;
+    }
+
+    private Cancellable run(Caller caller, GroupRequest request, Consumer<Response> callback) {
+        if (subject(request) instanceof CommitInTransaction) {
             // Only TransactionApi checks the transactional id and asks its coordinator.
             callback.accept(
                     new Failed(GroupError.INVALID_REQUEST, "offsets of a transaction need its transactional id"));
@@ -123,7 +127,7 @@ public final class GroupApi {
     /** Gives {@link Response.Done}. Needs DELETE on the group. */
     public void delete(Caller caller, String group, Consumer<Response> callback) {
         if (allows(caller, Operation.DELETE, group, callback)) {
-            coordinator.delete(group, callback);
+            coordinator.delete(group, GroupAudit.of(caller, "DeleteGroup", group, callback));
         }
     }
 

@@ -61,8 +61,17 @@ public final class TransactionApi {
         refusal(caller, request)
                 .ifPresentOrElse(
                         callback,
-                        () -> service.coordinator()
-                                .submit(request, response -> callback.accept(visible(caller, response))));
+                        () -> service.coordinator().submit(request, response -> {
+                            audit(caller, request, response);
+                            callback.accept(visible(caller, response));
+                        }));
+    }
+
+    private static void audit(Caller caller, TxnRequest request, TxnResponse response) {
+        if (request instanceof TxnRequest.Abort abort && !abort.validateOnly()) {
+            ErrorCode error = response instanceof Failed failed ? failed.error() : ErrorCode.NONE;
+            caller.audit().change("AbortTransaction", "transactional_id:" + abort.transactionalId(), error, Map.of());
+        }
     }
 
     /** Adds a group in version 1, and gives {@link TxnResponse.Added}. Needs WRITE on the id and READ on the group. */
@@ -124,7 +133,14 @@ public final class TransactionApi {
     public void abortOpenAt(Caller caller, TopicPartition partition, long firstOffset, Consumer<ErrorCode> callback) {
         refusal(caller, Access.toCluster(Operation.ALTER))
                 .map(Failed::error)
-                .ifPresentOrElse(callback, () -> service.abortOpenAt(partition, firstOffset, callback));
+                .ifPresentOrElse(
+                        callback,
+                        () -> service.abortOpenAt(partition, firstOffset, error -> {
+                            Map<String, ?> where =
+                                    Map.of("partition", partition.partition(), "firstOffset", firstOffset);
+                            caller.audit().change("AbortTransaction", "topic:" + partition.topic(), error, where);
+                            callback.accept(error);
+                        }));
     }
 
     private Optional<Failed> refusal(Caller caller, TxnRequest request) {

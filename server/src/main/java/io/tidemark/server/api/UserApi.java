@@ -3,9 +3,14 @@ package io.tidemark.server.api;
 import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.model.Access;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ScramMechanism;
 import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
+import io.tidemark.server.audit.AuditEvent;
+import io.tidemark.server.audit.Auditor;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -74,8 +79,43 @@ public final class UserApi {
                             change.remove());
                 }
             }
+            if (!validateOnly) {
+                audit(caller, changes, outcome);
+            }
             callback.accept(outcome);
         });
+    }
+
+    private static void audit(Caller caller, List<UserChange> changes, UserStore.Outcome outcome) {
+        Auditor auditor = caller.audit();
+        for (int i = 0; i < changes.size(); i++) {
+            UserChange change = changes.get(i);
+            String action = switch (change.kind()) {
+                case CREATE -> "CreateUser";
+                case DELETE -> "DeleteUser";
+                case REPLACE, PATCH -> "AlterUser";
+            };
+            String user = "user:" + change.user().name();
+            if (outcome.error() == ErrorCode.NONE && outcome.results().get(i) != UserChange.Result.APPLIED) {
+                auditor.change(
+                        action,
+                        user,
+                        AuditEvent.Outcome.FAILED,
+                        outcome.results().get(i).name(),
+                        Map.of());
+            } else {
+                Map<String, ?> mechanisms = Map.of(
+                        "set",
+                                change.set().stream()
+                                        .map(each -> each.mechanism().saslName())
+                                        .toList(),
+                        "removed",
+                                change.remove().stream()
+                                        .map(ScramMechanism::saslName)
+                                        .toList());
+                auditor.change(action, user, outcome.error(), mechanisms);
+            }
+        }
     }
 
     /** The first check of {@link #alter} alone, so that a transport reports a missing right before a malformed request. */

@@ -33,6 +33,7 @@ public final class Broker {
     private final BrokerRuntime runtime;
     private final ZooKeeperConnection zooKeeper;
     private final BrokerLifecycle lifecycle;
+    private final Auditing auditing;
     private final CallerThread thread = new CallerThread();
     private final CompletableFuture<BrokerAssembly> assembly = new CompletableFuture<>();
     private final CompletableFuture<Listeners> listeners = new CompletableFuture<>();
@@ -43,21 +44,15 @@ public final class Broker {
         this.runtime = runtime;
         MetadataCache metadata = new MetadataCache();
         Telemetry telemetry = new Telemetry(config, runtime, metadata);
-        Security security = new Security(config, runtime);
+        HealthChecks health = new HealthChecks(runtime.clock(), runtime.registry());
+        auditing = new Auditing(config, runtime, health);
+        Security security = new Security(config, runtime, auditing.sink());
         zooKeeper = new ZooKeeperConnection(config, runtime);
         GrpcTransport.Host host = new GrpcTransport.Host(
                 config, file, runtime, security, zooKeeper, metadata, telemetry, listeners::complete);
         Transport transport = (epoch, controller) -> new GrpcTransport(host, epoch, controller);
         lifecycle = new BrokerLifecycle(
-                new BrokerContext(
-                        config,
-                        runtime,
-                        thread,
-                        zooKeeper.access(),
-                        transport,
-                        metadata,
-                        telemetry,
-                        new HealthChecks(runtime.clock(), runtime.registry())),
+                new BrokerContext(config, runtime, thread, zooKeeper.access(), transport, metadata, telemetry, health),
                 assembly::complete,
                 assembly::completeExceptionally);
     }
@@ -187,6 +182,7 @@ public final class Broker {
                 clean = false;
             }
         }
+        auditing.flush();
         runtime.close();
         return clean && failures.join().isEmpty();
     }

@@ -10,6 +10,7 @@ import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.kafka.Disconnects;
 import io.tidemark.server.kafka.KafkaContext;
@@ -125,7 +126,7 @@ final class KafkaEndpoint {
     }
 
     private Refusals refusals() {
-        return new Refusals(LABEL, runtime.registry(), runtime.clock());
+        return new Refusals(LABEL, runtime.registry(), runtime.clock(), Auditor.of(security.audit(), LABEL));
     }
 
     private KafkaListener start(Listener address, KafkaContext context) throws IOException {

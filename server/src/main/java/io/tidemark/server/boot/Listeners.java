@@ -92,8 +92,9 @@ final class Listeners {
                                 config.peerListener().bind(),
                                 messageLimits(config))
                         .withThreads(runtime.threadCounts().network()),
-                forClients(host, clients),
-                forPeers(host, components.peers(), clients),
+                forClients(host, clients).auditedIn(host.security().audit()),
+                forPeers(host, components.peers(), clients)
+                        .auditedIn(host.security().audit()),
                 health,
                 runtime.registry());
         listeners.collectIn(runtime.passes());

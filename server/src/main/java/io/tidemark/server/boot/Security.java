@@ -8,6 +8,8 @@ import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.audit.AuditSink;
+import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.StartFailure;
@@ -31,12 +33,14 @@ final class Security {
 
     private final SecurityConfig config;
     private final BrokerRuntime runtime;
+    private final AuditSink audit;
     private final Optional<BrokerCredentials> credentials;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
     private volatile int aclCount;
 
-    Security(BrokerConfig broker, BrokerRuntime runtime) throws StartFailure {
+    Security(BrokerConfig broker, BrokerRuntime runtime, AuditSink audit) throws StartFailure {
+        this.audit = audit;
         this.config = broker.security();
         this.runtime = runtime;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
@@ -112,7 +116,11 @@ final class Security {
         return credentials.map(own -> ListenerGuard.ofPeers(own, refusals("peers")));
     }
 
+    AuditSink audit() {
+        return audit;
+    }
+
     private Refusals refusals(String listener) {
-        return new Refusals(listener, runtime.registry(), runtime.clock());
+        return new Refusals(listener, runtime.registry(), runtime.clock(), Auditor.of(audit, listener));
     }
 }

@@ -42,7 +42,11 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
             Caller caller = judge.identify(CertificateJudge.chainOf(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
             return connection.toBuilder().set(CALLER, caller).build();
         } catch (CertificateException e) {
-            refusals.unauthenticated(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + ": " + e.getMessage());
+            refusals.unauthenticated(
+                    String.valueOf(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+                    CallerContext.hostOf(connection),
+                    "",
+                    String.valueOf(e.getMessage()));
             return connection.toBuilder()
                     .set(REFUSAL, String.valueOf(e.getMessage()))
                     .build();

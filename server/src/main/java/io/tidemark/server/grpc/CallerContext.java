@@ -1,16 +1,21 @@
 package io.tidemark.server.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.ServerTransportFilter;
 import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.audit.Auditor;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 
 /** Carries the {@link Caller} from {@link Authentication} to the services. */
 public final class CallerContext {
     private static final Context.Key<Caller> KEY = Context.key("tidemark-caller");
+    private static final Attributes.Key<Auditor> AUDITOR = Attributes.Key.create("tidemark-auditor");
 
     private CallerContext() {}
 
@@ -33,11 +38,30 @@ public final class CallerContext {
         return Context.current().withValue(KEY, caller);
     }
 
-    /** The same, with the call's address and client id. */
+    /** The same, with the call's address, client id and audit log. */
     static Context with(Caller caller, ServerCall<?, ?> call, Metadata headers) {
-        String host = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+        Attributes connection = call.getAttributes();
+        return with(caller.from(hostOf(connection))
+                .withClientId(ClientIdHeader.read(headers))
+                .calling(
+                        call.getMethodDescriptor().getFullMethodName(),
+                        Objects.requireNonNullElse(connection.get(AUDITOR), Auditor.NONE)));
+    }
+
+    /** The IP address that a connection comes from; empty if it has none. */
+    static String hostOf(Attributes connection) {
+        return connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
                 ? remote.getAddress().getHostAddress()
                 : "";
-        return with(caller.from(host).withClientId(ClientIdHeader.read(headers)));
+    }
+
+    /** Gives a listener's connections its audit log. */
+    static ServerTransportFilter auditedBy(Auditor auditor) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes connection) {
+                return connection.toBuilder().set(AUDITOR, auditor).build();
+            }
+        };
     }
 }

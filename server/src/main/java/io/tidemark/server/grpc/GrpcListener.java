@@ -12,6 +12,8 @@ import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.audit.AuditSink;
+import io.tidemark.server.audit.Auditor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -60,7 +62,8 @@ final class GrpcListener {
             int maxMessageBytes,
             int windowBytes,
             Optional<ListenerGuard> guard,
-            Optional<ClientLimits> limits) {}
+            Optional<ClientLimits> limits,
+            AuditSink audit) {}
 
     private GrpcListener(Spec spec, List<BindableService> services) {
         this.spec = spec;
@@ -151,7 +154,8 @@ final class GrpcListener {
                 .permitKeepAliveTime(ListenerSettings.KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .addTransportFilter(connections);
+                .addTransportFilter(connections)
+                .addTransportFilter(CallerContext.auditedBy(Auditor.of(spec.audit(), spec.name())));
         builder.channelFactory(() -> sockets.track(FramerAllocator.install(spec.limits()
                 .map(ClientLimits::newServerChannel)
                 .orElseGet(new ReflectiveChannelFactory<ServerChannel>(NettyLoops.listening())::newChannel))));

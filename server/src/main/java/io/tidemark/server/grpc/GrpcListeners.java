@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.audit.AuditSink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,17 @@ public final class GrpcListeners {
             List<BindableService> services,
             StreamContext context,
             Optional<ListenerGuard> guard,
-            Optional<ClientLimits> limits) {
+            Optional<ClientLimits> limits,
+            AuditSink audit) {
+        /** Without an audit log. */
+        public Services(
+                List<BindableService> services,
+                StreamContext context,
+                Optional<ListenerGuard> guard,
+                Optional<ClientLimits> limits) {
+            this(services, context, guard, limits, AuditSink.NONE);
+        }
+
         /** Without limits. */
         public Services(List<BindableService> services, StreamContext context, Optional<ListenerGuard> guard) {
             this(services, context, guard, Optional.empty());
@@ -45,6 +56,11 @@ public final class GrpcListeners {
 
         public Services {
             services = List.copyOf(services);
+        }
+
+        /** The same, with that audit log. */
+        public Services auditedIn(AuditSink sink) {
+            return new Services(services, context, guard, limits, sink);
         }
     }
 
@@ -67,7 +83,8 @@ public final class GrpcListeners {
                         settings.limits().peerMaxBytes(),
                         settings.flowControlWindowBytes(),
                         peers.guard(),
-                        peers.limits()),
+                        peers.limits(),
+                        peers.audit()),
                 withHealth(peers, health));
         GrpcListener clientListener;
         try {
@@ -79,7 +96,8 @@ public final class GrpcListeners {
                             settings.limits().clientMaxBytes(),
                             settings.flowControlWindowBytes(),
                             clients.guard(),
-                            clients.limits()),
+                            clients.limits(),
+                            clients.audit()),
                     withHealth(clients, health));
         } catch (IOException e) {
             peerListener.stop(peers.context().streams(), Duration.ZERO);

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.runtime.Clock;
+import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.security.Refusals;
 import io.tidemark.text.internal.Escapes;
 import java.time.Duration;
@@ -66,12 +67,17 @@ public final class Disconnects {
         }
     }
 
+    /** The audit log of this listener. */
+    Auditor auditor() {
+        return refusals.auditor();
+    }
+
     /** @param detail may hold a client's text */
-    void report(Reason reason, String client, String detail, @Nullable Throwable cause) {
+    void report(Reason reason, String client, String host, String clientId, String detail, @Nullable Throwable cause) {
         Tally tally = Objects.requireNonNull(tallies.get(reason));
         tally.count().increment();
         if (reason == Reason.AUTHENTICATION) {
-            refusals.unauthenticated(client + ": " + detail);
+            refusals.unauthenticated(client, host, clientId, detail);
             return;
         }
         long nowNs = clock.monotonicNs();

@@ -123,7 +123,7 @@ final class KafkaChannelHandler extends ChannelInboundHandlerAdapter {
         if (connection != null) {
             connection.abort(reason, detail, cause);
         } else {
-            context.disconnects().report(reason, transport.client(), detail, cause);
+            context.disconnects().report(reason, transport.client(), transport.host(), "", detail, cause);
             transport.close();
         }
     }

@@ -367,7 +367,11 @@ final class KafkaConnection {
 
     private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
         Caller known = login.caller();
-        Caller caller = known == null ? null : known.from(transport.host()).withClientId(clientId);
+        Caller caller = known == null
+                ? null
+                : known.from(transport.host())
+                        .withClientId(clientId)
+                        .calling(api.name(), context.disconnects().auditor());
         Slot<R> slot =
                 new Slot<>(this, api, version, caller, encoder, context.meters().of("Kafka" + api.name()));
         slots.add(slot);
@@ -406,7 +410,7 @@ final class KafkaConnection {
     }
 
     private void report(Reason reason, String detail, @Nullable Throwable cause) {
-        context.disconnects().report(reason, client(), detail, cause);
+        context.disconnects().report(reason, client(), transport.host(), clientId, detail, cause);
     }
 
     private String client() {

@@ -3,6 +3,7 @@ package io.tidemark.server.security;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.runtime.Clock;
+import io.tidemark.server.audit.Auditor;
 import io.tidemark.text.internal.Escapes;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,12 +18,19 @@ public final class Refusals {
 
     private final String listener;
     private final Clock clock;
+    private final Auditor auditor;
     private final Counter unauthenticated;
     private final Counter unauthorized;
     private final AtomicLong nextLineNs;
 
-    /** @param listener its name in logs and metrics */
+    /** Without an audit log. */
     public Refusals(String listener, MeterRegistry registry, Clock clock) {
+        this(listener, registry, clock, Auditor.NONE);
+    }
+
+    /** @param listener its name in logs and metrics */
+    public Refusals(String listener, MeterRegistry registry, Clock clock, Auditor auditor) {
+        this.auditor = auditor;
         this.listener = listener;
         this.clock = clock;
         this.unauthenticated = counter(registry, "authentication");
@@ -37,13 +45,31 @@ public final class Refusals {
                 .register(registry);
     }
 
-    /** A certificate was refused. */
+    /** The audit log of this listener. */
+    public Auditor auditor() {
+        return auditor;
+    }
+
+    /** A client whose address is not known could not prove who it is. */
     public void unauthenticated(String why) {
         unauthenticated.increment();
+        auditor.unauthenticated(why);
         log(why);
     }
 
-    /** A request was refused. */
+    /**
+     * A client could not prove who it is.
+     *
+     * @param client its connection, for the broker's log
+     * @param host its IP address
+     */
+    public void unauthenticated(String client, String host, String clientId, String why) {
+        unauthenticated.increment();
+        auditor.of("", "", host, clientId).unauthenticated(why);
+        log(client + ": " + why);
+    }
+
+    /** A request was refused. Its caller writes the audit log. */
     public void unauthorized(String why) {
         unauthorized.increment();
         log(why);

@@ -1,0 +1,99 @@
+package io.tidemark.server.api;
+
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupEvent.DeleteOffsets;
+import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupEvent.Leave;
+import io.tidemark.groups.Response;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.server.audit.AuditEvent.Outcome;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Records in the audit log what is done to a group from outside. What its members do is not recorded. */
+final class GroupAudit {
+    private GroupAudit() {}
+
+    /** The callback, after recording the response if the request is such a change. */
+    static Consumer<Response> of(Caller caller, GroupRequest request, Consumer<Response> callback) {
+        if (request instanceof CommitOffsets commit && commit.epoch() < 0) {
+            return ofCommit(caller, commit, callback);
+        } else if (request instanceof DeleteOffsets) {
+            return of(caller, "DeleteOffsets", request.group(), callback);
+        } else if (request instanceof Leave leave && isRemoval(leave)) {
+            List<String> instances = leave.members().stream()
+                    .map(member -> String.valueOf(member.instanceId()))
+                    .toList();
+            return recording(caller, "RemoveMembers", request.group(), Map.of("instances", instances), callback);
+        }
+        return callback;
+    }
+
+    static Consumer<Response> of(Caller caller, String action, String group, Consumer<Response> callback) {
+        return recording(caller, action, group, Map.of(), callback);
+    }
+
+    /** A member that leaves names its own id. */
+    private static boolean isRemoval(Leave leave) {
+        return leave.members().stream().anyMatch(member -> member.memberId().isEmpty());
+    }
+
+    private static Consumer<Response> recording(
+            Caller caller, String action, String group, Map<String, ?> details, Consumer<Response> callback) {
+        String resource = "group:" + group;
+        return response -> {
+            if (response instanceof Response.Failed failed) {
+                caller.audit()
+                        .change(
+                                action,
+                                resource,
+                                outcome(failed),
+                                failed.error().name(),
+                                details);
+            } else if (response instanceof Response.PartitionResults results) {
+                Map<String, ?> byPartition = Map.of("results", results.errors());
+                caller.audit()
+                        .change(action, resource, isAnyDone(results) ? Outcome.DONE : Outcome.FAILED, "", byPartition);
+            } else if (response instanceof Response.Left left && !left.errors().contains(GroupError.NONE)) {
+                caller.audit().change(action, resource, Outcome.FAILED, "", details);
+            } else {
+                caller.audit().change(action, resource, Outcome.DONE, "", details);
+            }
+            callback.accept(response);
+        };
+    }
+
+    /** No protocol tells an operator's commit from that of a consumer with assigned partitions, which commits all the time. */
+    private static Consumer<Response> ofCommit(Caller caller, CommitOffsets commit, Consumer<Response> callback) {
+        return response -> {
+            if (response instanceof Response.PartitionResults results && isAnyDone(results)) {
+                caller.audit().routineChange("AlterOffsets", "group:" + commit.group(), () -> stored(commit, results));
+            }
+            callback.accept(response);
+        };
+    }
+
+    private static Map<String, ?> stored(CommitOffsets commit, Response.PartitionResults results) {
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        commit.offsets().forEach((partition, each) -> {
+            if (results.errors().get(partition) == GroupError.NONE) {
+                offsets.put(partition, each.offset());
+            }
+        });
+        return Map.of("offsets", offsets);
+    }
+
+    private static boolean isAnyDone(Response.PartitionResults results) {
+        return results.errors().containsValue(GroupError.NONE);
+    }
+
+    /** A coordinator that loses its partition cannot tell whether its last write is committed. */
+    private static Outcome outcome(Response.Failed failed) {
+        return failed.error() == GroupError.NOT_COORDINATOR || failed.error() == GroupError.COORDINATOR_NOT_AVAILABLE
+                ? Outcome.UNKNOWN
+                : Outcome.FAILED;
+    }
+}
