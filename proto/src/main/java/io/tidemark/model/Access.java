@@ -13,7 +13,7 @@ public record Access(Operation operation, ResourceType type, String name) {
     /** Of a resource in an ACL. */
     static final int MAX_NAME_LENGTH = 1024;
 
-    /** docs/security.md lists the calls that need each. */
+    /** docs/acls.md lists the calls that need each. */
     public enum Operation {
         READ,
         WRITE,

@@ -118,7 +118,7 @@ final class SecurityIT {
     @Test
     void shouldDemandOfEveryCallTheRightThatTheDocumentationNames() throws Exception {
         ManagedChannel channel = cluster.channel(cluster.clients(1), cluster.as("stranger"));
-        List<String> page = Files.readAllLines(Path.of("..", "docs", "security.md"));
+        List<String> page = Files.readAllLines(Path.of("..", "docs", "acls.md"));
         List<MethodDescriptor<?, ?>> all = EveryRpc.of(root);
         all.removeIf(method -> method.getFullMethodName().startsWith("grpc."));
         // They filter instead of refusing, which GroupApiTest and TransactionApiTest check.
