@@ -1,5 +1,6 @@
 package io.tidemark.core.config;
 
+import io.tidemark.core.config.KafkaBrokerKeys.Authorizer;
 import io.tidemark.core.config.KafkaBrokerKeys.Equivalent;
 import io.tidemark.core.config.KafkaBrokerKeys.Ignored;
 import io.tidemark.core.config.KafkaBrokerKeys.Refused;
@@ -31,6 +32,11 @@ final class FileTranslation {
             "log.cleaner.io.max.bytes.per.second=" + Double.MAX_VALUE,
             NEVER);
 
+    private static final List<String> AUTHORIZERS = List.of(
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "kafka.security.authorizer.AclAuthorizer",
+            "kafka.security.auth.SimpleAclAuthorizer");
+
     private final SortedMap<String, String> texts = new TreeMap<>();
 
     /** By Tidemark's key, the key of the file that it was derived from. */
@@ -51,6 +57,8 @@ final class FileTranslation {
             String text = file.get(name);
             if (text != null && KafkaBrokerKeys.rule(name).orElseThrow() instanceof Equivalent equivalent) {
                 equivalent.keys().forEach(key -> derive(key, name, text.trim()));
+            } else if (text != null && KafkaBrokerKeys.rule(name).orElseThrow() instanceof Authorizer) {
+                deriveAcls(name, text.trim());
             }
         }
         try {
@@ -100,6 +108,27 @@ final class FileTranslation {
                 ? text.toLowerCase(Locale.ROOT)
                 : Quantities.plain(key, text);
         texts.put(key, NO_LIMIT.getOrDefault(key + "=" + text.trim(), plain));
+    }
+
+    private void deriveAcls(String name, String authorizer) {
+        String key = SecurityKeys.ACL_ENABLE.name();
+        if (authorizer.isEmpty()) {
+            warnings.accept("\"" + name + "\" has no effect with this value");
+        } else if (!AUTHORIZERS.contains(authorizer)) {
+            errors.add("\"" + name + "\" is not one of Kafka's own authorizers, and ignoring it would not be safe: use "
+                    + key + "=true and \"tidemark acl\"");
+        } else if (texts.getOrDefault(key, "true").trim().equals("false")) {
+            errors.add("\"" + name + "\" contradicts " + key + "=false; remove one of them");
+        } else {
+            if (texts.putIfAbsent(key, "true") == null) {
+                origins.put(key, name);
+            }
+            if (!texts.containsKey(SecurityKeys.MAPPING_RULES.name())) {
+                warnings.accept(
+                        "the principal of a certificate is its common name; for its whole subject, as in Kafka, set "
+                                + SecurityKeys.MAPPING_RULES.name() + "=DEFAULT");
+            }
+        }
     }
 
     private void derive(String key, String name, String text) {

@@ -19,6 +19,9 @@ final class KafkaBrokerKeys {
     /** Read by {@link KafkaListeners}. */
     record OfListeners() implements Rule {}
 
+    /** One of Kafka's own authorizers stands for {@code acl.enable=true}. */
+    record Authorizer() implements Rule {}
+
     record Ignored(String reason) implements Rule {}
 
     /** @param harmless a regular expression for the values that ask for nothing that is missing here */
@@ -47,6 +50,7 @@ final class KafkaBrokerKeys {
                 "log.message.timestamp.difference.max.ms",
                 "log.message.timestamp.before.max.ms",
                 "log.message.timestamp.after.max.ms");
+        add(new Authorizer(), "authorizer.class.name");
         add(new OfListeners(), """
                 listener.security.protocol.map inter.broker.listener.name security.inter.broker.protocol
                 control.plane.listener.name""");
@@ -54,7 +58,7 @@ final class KafkaBrokerKeys {
 
     static {
         refused("", ACLS, """
-                authorizer.class.name create.topic.policy.class.name alter.config.policy.class.name
+                create.topic.policy.class.name alter.config.policy.class.name
                 confluent.authorizer.* confluent.metadata.server.* ldap.*""");
         refused("true", "to prevent deletion, " + ACLS, "delete.topic.enable");
         refused("true", "use log.cleaner.threads=0", "log.cleaner.enable");
@@ -74,8 +78,8 @@ final class KafkaBrokerKeys {
         refused(".*TLSv1\\.2.*", TLS, "ssl.enabled.protocols");
         refused(
                 "DEFAULT|.*\\.DefaultKafkaPrincipalBuilder",
-                "a principal is a certificate's common name or a SASL user's name",
-                "principal.builder.class ssl.principal.mapping.rules sasl.kerberos.principal.to.local.rules");
+                "a principal is a SASL user's name, or comes from a certificate by ssl.principal.mapping.rules",
+                "principal.builder.class sasl.kerberos.principal.to.local.rules");
         refused("", USERS, """
                 sasl.jaas.config sasl.server.callback.handler.class sasl.kerberos.service.name sasl.oauthbearer.jwks.endpoint.url
                 sasl.oauthbearer.expected.audience sasl.oauthbearer.expected.issuer delegation.token.secret.key
@@ -129,8 +133,6 @@ final class KafkaBrokerKeys {
         ignored("metrics are served at http.listeners", """
                 metric.reporters metrics.num.samples metrics.recording.level metrics.sample.window.ms auto.include.jmx.reporter
                 kafka.metrics.reporters kafka.metrics.polling.interval.secs telemetry.max.bytes""");
-        ignored("use acl.super.users", "super.users");
-        ignored("with acl.enable=true, what no ACL allows is denied", "allow.everyone.if.no.acl.found");
         ignored("brokers identify each other by certificate", """
                 sasl.mechanism.inter.broker.protocol sasl.client.callback.handler.class sasl.login.class
                 sasl.login.callback.handler.class sasl.login.connect.timeout.ms sasl.login.read.timeout.ms

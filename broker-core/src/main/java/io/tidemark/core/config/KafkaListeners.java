@@ -83,6 +83,7 @@ final class KafkaListeners {
     private static boolean marksKafkasFile(String key) {
         return key.equals(BrokerKeys.NUM_NETWORK_THREADS.name())
                 || key.equals(BrokerKeys.NUM_IO_THREADS.name())
+                || SecurityKeys.isKafkas(key)
                 || KafkaBrokerKeys.rule(key)
                         .filter(rule -> !(rule instanceof KafkaBrokerKeys.Equivalent))
                         .isPresent();

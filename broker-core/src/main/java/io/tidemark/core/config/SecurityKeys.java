@@ -1,5 +1,7 @@
 package io.tidemark.core.config;
 
+import io.tidemark.model.Acl;
+import io.tidemark.model.CertificateNames;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TlsFiles;
@@ -7,10 +9,12 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The keys of TLS and ACLs, and which of them go together. */
 final class SecurityKeys {
@@ -37,6 +41,21 @@ final class SecurityKeys {
                     "acl.super.users", "list, separated by commas", SecurityKeys::principals)
             .withDefault("")
             .doc("Principals that may do everything.");
+    static final ConfigKey<List<Principal>> KAFKA_SUPER_USERS = ConfigKey.of(
+                    "super.users", "User:NAME, separated by semicolons", SecurityKeys::kafkaPrincipals)
+            .withDefault("")
+            .doc("More principals that may do everything. A name here may have commas.");
+    static final ConfigKey<Boolean> ALLOW_EVERYONE = ConfigKey.bool("allow.everyone.if.no.acl.found")
+            .withDefault("false")
+            .doc(
+                    "Whether every client may do everything with a resource that no ACL is about. The cluster is such a resource too.");
+    static final ConfigKey<CertificateNames> MAPPING_RULES = ConfigKey.of(
+                    "ssl.principal.mapping.rules",
+                    "DEFAULT or RULE:PATTERN/REPLACEMENT/, separated by commas",
+                    CertificateNames::new)
+            .withDefault("")
+            .doc(
+                    "How the subject of a client's certificate becomes its principal. Empty takes the common name, DEFAULT the whole subject.");
 
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1|(0:){7}1");
 
@@ -67,7 +86,11 @@ final class SecurityKeys {
                 config.value(RELOAD_INTERVAL),
                 files(config, ZOOKEEPER_CERT_FILE, Optional.empty()),
                 config.value(ACL_ENABLE),
-                config.value(SUPER_USERS));
+                Stream.concat(config.value(SUPER_USERS).stream(), config.value(KAFKA_SUPER_USERS).stream())
+                        .distinct()
+                        .toList(),
+                config.value(ALLOW_EVERYONE),
+                config.value(MAPPING_RULES));
     }
 
     private static void requireCertifiable(
@@ -101,6 +124,12 @@ final class SecurityKeys {
         return SecurityConfig.Protocol.PLAINTEXT;
     }
 
+    /** Whether it is one of the keys here that have marked a file as Kafka's since before they had an effect. */
+    static boolean isKafkas(String key) {
+        return Stream.of(KAFKA_SUPER_USERS, ALLOW_EVERYONE, MAPPING_RULES)
+                .anyMatch(each -> each.name().equals(key));
+    }
+
     static boolean isLoopback(Endpoint bind) {
         return LOOPBACK.matcher(bind.host()).matches();
     }
@@ -131,7 +160,25 @@ final class SecurityKeys {
                 .withDefault("");
     }
 
+    /** Every caller is a User, so a principal of another type is nobody. */
+    private static List<Principal> kafkaPrincipals(String text) {
+        List<Principal> users = new ArrayList<>();
+        for (String item : text.split(";", -1)) {
+            String[] parts = item.trim().split(":", 2);
+            if (parts.length == 2 && parts[0].equals(Acl.USER)) {
+                users.add(new Principal(parts[1]));
+            } else if (parts.length == 1 && !item.isBlank()) {
+                throw new IllegalArgumentException("expected User:NAME, separated by semicolons");
+            }
+        }
+        return List.copyOf(users);
+    }
+
     private static List<Principal> principals(String text) {
+        // Commas would cut a certificate's subject into several names.
+        if (text.contains("=") || text.contains(";") || text.contains(Acl.USER + ":")) {
+            throw new IllegalArgumentException("expected plain names; for subjects and User:NAME, use super.users");
+        }
         return text.isEmpty()
                 ? List.of()
                 : Arrays.stream(text.split(",", -1))

@@ -54,20 +54,29 @@ final class KafkaFileTest {
                         table.contains(name) != BrokerKeys.ALL.find(name).isPresent());
         assertThat(table)
                 .filteredOn(name -> !keys.containsKey(name) && !name.matches(".*\\*|confluent\\..*"))
-                .as("the authorizer's keys, and those that Kafka 3.0 removed")
-                .containsExactlyInAnyOrder(
-                        "super.users",
-                        "allow.everyone.if.no.acl.found",
-                        "port",
-                        "host.name",
-                        "advertised.port",
-                        "advertised.host.name");
+                .as("those that Kafka 3.0 removed")
+                .containsExactlyInAnyOrder("port", "host.name", "advertised.port", "advertised.host.name");
 
         keys.values().stream()
                 .filter(key -> key.hasDefault() && key.defaultValue != null)
                 .filter(key -> !key.name.equals("sasl.enabled.mechanisms"))
                 .forEach(key -> file.putIfAbsent(key.name, text(key.defaultValue)));
         assertThat(valid("").log().retention().maxAgeMs()).isEqualTo(604_800_000);
+    }
+
+    @Test
+    void shouldTakeTheKeysOfKafkasAuthorizer() {
+        file.put("super.users", "User:CN=Ann Lee,O=Shop; User:admin;Group:ops;");
+        SecurityConfig config = valid(
+                        "listeners=SSL://h:1 tls.cert.file=c tls.ca.file=a zookeeper.digest.file=d"
+                                + " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+                                + " acl.super.users=admin,root allow.everyone.if.no.acl.found=True ssl.principal.mapping.rules=DEFAULT")
+                .security();
+
+        assertThat(config.aclsEnforced()).isTrue();
+        assertThat(config.allowsEveryoneIfNoAclFound()).isTrue();
+        assertThat(config.superUsers()).map(String::valueOf).containsExactly("admin", "root", "CN=Ann Lee,O=Shop");
+        assertThat(config.certificateNames().rules()).isEqualTo("DEFAULT");
     }
 
     @Test
@@ -150,6 +159,11 @@ final class KafkaFileTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             authorizer.class.name=hunter2                    | acl.enable=true
+            authorizer.class.name=kafka.security.authorizer.AclAuthorizer | (from "authorizer.class.name") needs
+            authorizer.class.name=kafka.security.authorizer.AclAuthorizer acl.enable=false | contradicts
+            super.users=admin                                | User:NAME
+            acl.super.users=CN=admin,O=Shop                  | use super.users
+            ssl.principal.mapping.rules=DEFAULT,RULE:a/b     | rule 2
             ssl.keystore.password=hunter2                    | tls.cert.file
             listener.name.a.plain.sasl.jaas.config=hunter2   | tidemark user
             confluent.authorizer.access.rule.providers=ZK    | acl.enable=true

@@ -1,5 +1,6 @@
 package io.tidemark.client.tls;
 
+import io.tidemark.model.CertificateNames;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TlsFiles;
 import io.tidemark.text.internal.Escapes;
@@ -12,9 +13,6 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -95,13 +93,18 @@ public final class Credentials {
      * @throws CertificateException with a reason that can be shown to the client
      */
     public Principal authenticate(List<X509Certificate> shown) throws CertificateException {
+        return authenticate(shown, CertificateNames.COMMON_NAME);
+    }
+
+    /** As {@link #authenticate(List)}, with the principal that {@code names} finds. */
+    public Principal authenticate(List<X509Certificate> shown, CertificateNames names) throws CertificateException {
         if (shown.isEmpty()) {
             throw new CertificateException("a client certificate is required, and none was presented");
         }
         X509Certificate[] all = shown.toArray(X509Certificate[]::new);
         try {
             trust.checkClientTrusted(all, ANY_EXCHANGE);
-            Principal principal = principal(all[0]);
+            Principal principal = principal(all[0], names);
             if (principal.isBroker()) {
                 trust.checkServerTrusted(all, ANY_EXCHANGE);
             }
@@ -116,23 +119,17 @@ public final class Credentials {
             throws CertificateException {
         try {
             trust.checkServerTrusted(shown, exchange, engine);
-            return principal(shown[0]);
+            return principal(shown[0], CertificateNames.COMMON_NAME);
         } catch (CertificateException e) {
             throw explained(shown, e);
         }
     }
 
-    private static Principal principal(X509Certificate certificate) throws CertificateException {
+    private static Principal principal(X509Certificate certificate, CertificateNames names)
+            throws CertificateException {
         try {
-            List<Rdn> names = new LdapName(certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(part -> part.getType().equals("CN"))
-                            .toList();
-            if (names.size() == 1 && names.get(0).size() == 1 && names.get(0).getValue() instanceof String name) {
-                return new Principal(name);
-            }
-            throw new CertificateException("it must have exactly one common name");
-        } catch (InvalidNameException | IllegalArgumentException e) {
+            return names.principalOf(certificate.getSubjectX500Principal());
+        } catch (IllegalArgumentException e) {
             throw new CertificateException(e.getMessage());
         }
     }

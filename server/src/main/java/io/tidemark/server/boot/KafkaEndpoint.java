@@ -121,7 +121,9 @@ final class KafkaEndpoint {
         }
         return config.security().mutual()
                 ? KafkaSecurity.mutualTls(
-                        own.orElseThrow(), CertificateJudge.ofClients(own.orElseThrow(), security::policy, refusals))
+                        own.orElseThrow(),
+                        CertificateJudge.ofClients(
+                                own.orElseThrow(), config.security().certificateNames(), security::policy, refusals))
                 : KafkaSecurity.anonymous(own);
     }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,6 +39,7 @@ final class Security {
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
     private volatile int aclCount;
+    private volatile IntSupplier unreadableAcls = () -> 0;
 
     Security(BrokerConfig broker, BrokerRuntime runtime, AuditSink audit) throws StartFailure {
         this.audit = audit;
@@ -82,6 +84,7 @@ final class Security {
     /** Watches the ACLs. Waits until they are read: a refusal is final for a client, so none may come from missing ACLs. */
     AclStore watchAcls(BrokerContext.ZooKeeper zooKeeper) throws StartFailure, InterruptedException {
         AclStore store = new AclStore(zooKeeper.session(), zooKeeper.loop(), this::adopt);
+        unreadableAcls = store::unreadable;
         UnreadableItems.register(runtime.registry(), "acl", store::unreadable);
         store.start();
         if (config.aclsEnforced() && !aclsRead.await(ACL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
@@ -92,7 +95,9 @@ final class Security {
     }
 
     private void adopt(List<Acl> acls) {
-        policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), acls);
+        // An entry that cannot be read may be the one that closes a resource.
+        boolean allowsEveryone = config.allowsEveryoneIfNoAclFound() && unreadableAcls.getAsInt() == 0;
+        policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), acls, allowsEveryone);
         aclCount = acls.size();
         aclsRead.countDown();
     }
@@ -108,7 +113,7 @@ final class Security {
 
     Optional<ListenerGuard> clientGuard() {
         return credentials.map(own -> config.mutual()
-                ? ListenerGuard.ofClients(own, this::policy, refusals("clients"))
+                ? ListenerGuard.ofClients(own, config.certificateNames(), this::policy, refusals("clients"))
                 : ListenerGuard.ofAnonymousClients(own, refusals("clients")));
     }
 

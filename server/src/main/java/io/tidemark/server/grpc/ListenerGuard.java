@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.CertificateNames;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
@@ -34,8 +35,9 @@ public final class ListenerGuard {
     }
 
     /** Certificates are judged right after the handshake: a status can say what is wrong, and a TLS alert cannot. */
-    public static ListenerGuard ofClients(Supplier<Credentials> own, Supplier<AclPolicy> policy, Refusals refusals) {
-        CertificateJudge judge = CertificateJudge.ofClients(own, policy, refusals);
+    public static ListenerGuard ofClients(
+            Supplier<Credentials> own, CertificateNames names, Supplier<AclPolicy> policy, Refusals refusals) {
+        CertificateJudge judge = CertificateJudge.ofClients(own, names, policy, refusals);
         return new ListenerGuard(
                 TlsContext.ofListener(own, ClientAuth.OPTIONAL, shown -> {}),
                 new Authentication(judge, refusals),

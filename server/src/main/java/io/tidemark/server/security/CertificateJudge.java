@@ -3,6 +3,7 @@ package io.tidemark.server.security;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.CertificateNames;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.Caller;
 import java.security.cert.CertificateException;
@@ -22,8 +23,9 @@ public interface CertificateJudge {
     Caller identify(List<X509Certificate> chain) throws CertificateException;
 
     /** Accepts each certificate of a trusted CA; ACLs then decide. */
-    static CertificateJudge ofClients(Supplier<Credentials> own, Supplier<AclPolicy> policy, Refusals refusals) {
-        return chain -> client(own.get().authenticate(chain), policy, refusals);
+    static CertificateJudge ofClients(
+            Supplier<Credentials> own, CertificateNames names, Supplier<AclPolicy> policy, Refusals refusals) {
+        return chain -> client(own.get().authenticate(chain, names), policy, refusals);
     }
 
     /** Accepts only brokers. */

@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 import io.tidemark.certificates.TestAuthority;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.CertificateNames;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TlsFiles;
@@ -227,7 +228,8 @@ final class KafkaListenerIT {
     void shouldIdentifyClientsByCertificateAndRefuseTheRest(@TempDir Path foreign) throws Exception {
         AclPolicy policy = new AclPolicy(true, List.of(), List.of());
         listen(KafkaSecurity.mutualTls(
-                () -> broker, CertificateJudge.ofClients(() -> broker, () -> policy, rig.refusals)));
+                () -> broker,
+                CertificateJudge.ofClients(() -> broker, CertificateNames.COMMON_NAME, () -> policy, rig.refusals)));
 
         assertThat(whoAmI(connectWithTls(Optional.of(authority.client("alice")))))
                 .isEqualTo("alice");
