@@ -78,7 +78,7 @@ final class GrpcBrokerConnection implements BrokerConnection {
                 reply -> answer.accept(map(
                         reply,
                         response -> response.getResultsList().stream()
-                                .map(WireMapper::produced)
+                                .map(result -> WireMapper.produced(result, response.getThrottleMs()))
                                 .toList())));
     }
 

@@ -42,9 +42,29 @@ public final class Wire {
         }
     }
 
-    /** @param leader the broker's hint at the current leader, or -1 */
+    /**
+     * @param leader the broker's hint at the current leader, or -1
+     * @param throttleMs of the whole response: for how long the broker reads no further request
+     */
     public record ProduceResult(
-            TopicPartition partition, ErrorCode error, String message, long baseOffset, int leader, int leaderEpoch) {}
+            TopicPartition partition,
+            ErrorCode error,
+            String message,
+            long baseOffset,
+            int leader,
+            int leaderEpoch,
+            int throttleMs) {
+        /** Of a response that is not throttled. */
+        public ProduceResult(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long baseOffset,
+                int leader,
+                int leaderEpoch) {
+            this(partition, error, message, baseOffset, leader, leaderEpoch, 0);
+        }
+    }
 
     /** @param minBytes sum over all partitions */
     public record FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts, Isolation isolation) {

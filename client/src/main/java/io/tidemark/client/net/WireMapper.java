@@ -60,7 +60,7 @@ final class WireMapper {
         return request.build();
     }
 
-    static Wire.ProduceResult produced(PartitionProduceResult result) {
+    static Wire.ProduceResult produced(PartitionProduceResult result, int throttleMs) {
         LeaderHint leader = result.hasLeader() ? result.getLeader() : null;
         return new Wire.ProduceResult(
                 new io.tidemark.model.TopicPartition(result.getTopic(), result.getPartition()),
@@ -68,7 +68,8 @@ final class WireMapper {
                 result.getErrorMessage(),
                 result.getBaseOffset(),
                 leaderId(leader),
-                leaderEpoch(leader));
+                leaderEpoch(leader),
+                throttleMs);
     }
 
     static FetchRequest fetch(long correlation, Wire.FetchCall call) {

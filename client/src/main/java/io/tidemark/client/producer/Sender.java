@@ -49,6 +49,8 @@ final class Sender {
     private final SortedMap<TopicPartition, PartitionWriter> writers = new TreeMap<>();
     private final Map<PendingBatch, Attempt> attempts = new LinkedHashMap<>();
 
+    private final SendWindows windows = new SendWindows();
+
     private final AtomicBoolean passQueued = new AtomicBoolean();
     private @Nullable ProducerIdentity identity;
     private boolean askingIdentity;
@@ -172,7 +174,8 @@ final class Sender {
     private boolean sendRound(SortedSet<TopicPartition> candidates, long nowNs) {
         SortedMap<Integer, List<PendingBatch>> byLeader = new TreeMap<>();
         SortedMap<Integer, Long> bytes = new TreeMap<>();
-        for (TopicPartition partition : candidates) {
+        Map<Integer, Long> inFlight = windows.isEmpty() ? Map.of() : inFlightBytes();
+        for (TopicPartition partition : windows.inTurn(candidates)) {
             Metadata.Partition target = cluster.metadata().partition(partition);
             if (target == null || cluster.broker(target.leader()) == null) {
                 // Track the topic again: a look-up that found it missing has dropped it, and it may be re-created.
@@ -180,7 +183,9 @@ final class Sender {
                 metadataWanted = true;
                 continue;
             }
-            if (bytes.getOrDefault(target.leader(), 0L) >= requestMaxBytes) {
+            long requestBytes = bytes.getOrDefault(target.leader(), 0L);
+            if (requestBytes >= requestMaxBytes
+                    || !windows.hasRoom(target.leader(), inFlight.getOrDefault(target.leader(), 0L) + requestBytes)) {
                 continue;
             }
             PendingBatch batch = next(partition, nowNs);
@@ -192,6 +197,12 @@ final class Sender {
         }
         byLeader.forEach((leader, batches) -> send(leader, batches, nowNs));
         return !byLeader.isEmpty();
+    }
+
+    private Map<Integer, Long> inFlightBytes() {
+        Map<Integer, Long> byLeader = new TreeMap<>();
+        attempts.forEach((batch, attempt) -> byLeader.merge(attempt.leader(), batch.reservedBytes(), Long::sum));
+        return byLeader;
     }
 
     private @Nullable PendingBatch next(TopicPartition partition, long nowNs) {
@@ -251,6 +262,7 @@ final class Sender {
             numbers.put(partition, batch.attempts());
             attempts.put(batch, new Attempt(batch.attempts(), leader, topicId, epoch, nowNs));
             writer(partition).sent(batch);
+            windows.sent(partition);
         }
         BrokerConnection connection = cluster.broker(leader);
         int timeoutMs =
@@ -263,7 +275,20 @@ final class Sender {
                     Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "broker " + leader + " is no longer live"));
             return;
         }
-        connection.produce(call, reply -> cluster.loop().execute(() -> onReply(byPartition, numbers, reply)));
+        long sizeBytes = sizeOf(batches);
+        connection.produce(
+                call,
+                reply -> cluster.loop().execute(() -> {
+                    List<Wire.ProduceResult> results = reply.orNull();
+                    if (results != null && !results.isEmpty()) {
+                        windows.responded(leader, sizeBytes, results.get(0).throttleMs(), nowNs());
+                    }
+                    onReply(byPartition, numbers, reply);
+                }));
+    }
+
+    private static long sizeOf(Collection<PendingBatch> batches) {
+        return batches.stream().mapToLong(PendingBatch::reservedBytes).sum();
     }
 
     private void onReply(
@@ -300,8 +325,7 @@ final class Sender {
         if (error != ErrorCode.MESSAGE_TOO_LARGE || batches.size() == 1) {
             return error;
         }
-        long sizeBytes = batches.stream().mapToLong(PendingBatch::reservedBytes).sum();
-        requestMaxBytes = Math.min(requestMaxBytes, sizeBytes) / 2;
+        requestMaxBytes = Math.min(requestMaxBytes, sizeOf(batches)) / 2;
         return ErrorCode.THROTTLED;
     }
 
@@ -437,7 +461,8 @@ final class Sender {
         long requestNs = config.times().request().toNanos();
         boolean slow = writers.values().stream().anyMatch(writer -> writer.isHeldBack(nowNs));
         for (Map.Entry<PendingBatch, Attempt> entry : List.copyOf(attempts.entrySet())) {
-            long sinceNs = nowNs - entry.getValue().sentNs();
+            long sinceNs =
+                    windows.waitedNs(entry.getValue().leader(), entry.getValue().sentNs(), nowNs);
             slow |= sinceNs > SLOW_ANSWER_NS;
             if (sinceNs > requestNs + SLOW_ANSWER_NS) {
                 PendingBatch batch = entry.getKey();
