@@ -11,6 +11,7 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
 import io.tidemark.core.config.ConfigOutcome;
+import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.BrokerRegistration;
@@ -29,6 +30,7 @@ import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.OffsetsApi;
+import io.tidemark.server.api.PartitionChanges;
 import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.api.PushTarget;
@@ -202,6 +204,7 @@ public final class FakeBroker implements AutoCloseable {
                                 () -> new BrokerReplicas(id, List.of(), List.of()),
                                 loop,
                                 new StrayCalls(Optional::empty, chosen -> {}, loop),
+                                new PartitionChanges(() -> ClusterView.EMPTY, new TopicDefaults(1, 1, 1, false)),
                                 loop),
                         clients));
     }

@@ -36,5 +36,10 @@ public interface Api<Q, R> {
     Q readRequest(ByteBuffer frame, int version);
 
     /** Returns a whole frame, with its length and header, in pieces. Record batches are not copied. */
-    List<ByteBuffer> writeResponse(int correlationId, int version, R response);
+    List<ByteBuffer> writeResponse(int correlationId, int version, int throttleTimeMs, R response);
+
+    /** The same for a client that is not throttled. */
+    default List<ByteBuffer> writeResponse(int correlationId, int version, R response) {
+        return writeResponse(correlationId, version, 0, response);
+    }
 }

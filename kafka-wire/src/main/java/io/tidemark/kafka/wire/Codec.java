@@ -45,11 +45,11 @@ public record Codec<Q, R>(
     }
 
     @Override
-    public List<ByteBuffer> writeResponse(int correlationId, int version, R response) {
+    public List<ByteBuffer> writeResponse(int correlationId, int version, int throttleTimeMs, R response) {
         if (version < minVersion || version > maxVersion) {
             throw new IllegalArgumentException(unsupported(version));
         }
-        WireWriter out = new WireWriter(version, version >= firstFlexibleVersion);
+        WireWriter out = new WireWriter(version, version >= firstFlexibleVersion, throttleTimeMs);
         out.int32(0).int32(correlationId);
         // A client reads the header of ApiVersions before it knows which versions the broker has.
         if (key != API_VERSIONS) {

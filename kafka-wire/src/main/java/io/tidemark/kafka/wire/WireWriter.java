@@ -16,6 +16,7 @@ public final class WireWriter {
 
     private final int version;
     private final boolean flexible;
+    private final int throttleTimeMs;
     private final List<ByteBuffer> pieces = new ArrayList<>();
     private final List<Tag> tags = new ArrayList<>();
     private ByteBuffer buffer = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
@@ -24,7 +25,8 @@ public final class WireWriter {
 
     private record Tag(int number, WireWriter value) {}
 
-    WireWriter(int version, boolean flexible) {
+    WireWriter(int version, boolean flexible, int throttleTimeMs) {
+        this.throttleTimeMs = throttleTimeMs;
         this.version = version;
         this.flexible = flexible;
     }
@@ -66,9 +68,9 @@ public final class WireWriter {
         return int16(error.code());
     }
 
-    /** Writes a throttle time of 0. */
+    /** Writes the response's {@code throttle_time_ms}. */
     public WireWriter noThrottle() {
-        return int32(0);
+        return int32(throttleTimeMs);
     }
 
     public WireWriter string(String value) {
@@ -150,7 +152,7 @@ public final class WireWriter {
 
     /** Adds a tagged field to the current structure. Call it after all other fields, with ascending numbers. */
     public void tag(int number, Consumer<WireWriter> value) {
-        WireWriter out = new WireWriter(version, flexible);
+        WireWriter out = new WireWriter(version, flexible, throttleTimeMs);
         value.accept(out);
         tags.add(new Tag(number, out));
     }

@@ -28,6 +28,9 @@ public final class DiskIo {
      */
     public static final long COLD_BYTES = 64L << 20;
 
+    /** The start of the names of the loops for consumers' cold reads. */
+    public static final String COLD_LOOPS = "cold-reads-";
+
     /**
      * Fetches that run or wait in one pool. So many, because an append can wake all consumers at once, and after a restart all are cold. A
      * fetch holds records only while it runs.
@@ -62,7 +65,7 @@ public final class DiskIo {
         for (Path path : paths) {
             int index = directories.size();
             String prefix = SLOW_LOOPS + index;
-            IoThreads cold = IoThreads.opened(i -> loops.open("cold-reads-" + (index * each + i)), each, MAX_READS);
+            IoThreads cold = IoThreads.opened(i -> loops.open(COLD_LOOPS + (index * each + i)), each, MAX_READS);
             IoThreads consumers = new IoThreads(i -> loops.open(prefix + "-consumers-" + i), each, MAX_READS);
             IoThreads followers = new IoThreads(i -> loops.open(prefix + "-followers-" + i), each, MAX_READS);
             IoThreads appends = new IoThreads(i -> loops.open(prefix + "-appends-" + i), each, 0);

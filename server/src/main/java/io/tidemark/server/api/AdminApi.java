@@ -50,12 +50,13 @@ public final class AdminApi {
             Supplier<BrokerReplicas> held,
             Executor describer,
             StrayCalls strays,
+            PartitionChanges changes,
             Scheduler scheduler) {
         this.leaders = leaders;
         this.held = held;
         this.describer = describer;
         this.scheduler = scheduler;
-        ControllerCalls.ALL.forEach(call -> forward(call, route));
+        ControllerCalls.ALL.forEach(call -> forward(call, route, changes));
         // Replaces the plain forwarding: the controller decides only the first half of a removal.
         serve(AdminRequest.REMOVE_STRAYS, retried(AdminOperation.removeStrays(route, strays)));
         for (var kind : List.of(AdminRequest.DELETE_RECORDS, AdminRequest.VALIDATE_DELETE_RECORDS)) {
@@ -85,8 +86,12 @@ public final class AdminApi {
         handlers.put(kind, handler);
     }
 
-    private <Q, A extends Message> void forward(ControllerCall<Q, A> call, AdminRoute route) {
-        serve(call.kind(), retried(AdminOperation.ofController(call, route)));
+    private <Q, A extends Message> void forward(ControllerCall<Q, A> call, AdminRoute route, PartitionChanges changes) {
+        AdminOperation<Q, A> operation = AdminOperation.ofController(call, route);
+        serve(
+                call.kind(),
+                (caller, request, responder) ->
+                        retried(changes.charging(operation, caller.throttle())).handle(caller, request, responder));
     }
 
     private <Q, A extends Message> Handler<Q, A> retried(AdminOperation<Q, A> operation) {

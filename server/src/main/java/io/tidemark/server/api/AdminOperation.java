@@ -80,6 +80,10 @@ record AdminOperation<Q, A>(
                 call.kind().isValidation());
     }
 
+    AdminOperation<Q, A> withAttempt(Attempt<Q, A> other) {
+        return new AdminOperation<>(other, absent, overtaken, refusal, validateOnly);
+    }
+
     /** One way to whoever decides. */
     @FunctionalInterface
     interface Attempt<Q, A> {

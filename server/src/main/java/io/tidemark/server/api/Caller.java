@@ -5,6 +5,8 @@ import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.audit.Auditor;
+import io.tidemark.server.quota.ClientName;
+import io.tidemark.server.quota.Throttle;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,6 +20,9 @@ public final class Caller {
     /** The caller on a listener without authentication. */
     public static final Caller ANONYMOUS = of(new Principal("anonymous"), null, why -> {});
 
+    /** The client id with which a broker passes on the calls of its plain API. */
+    public static final String PLAIN_API_CLIENT_ID = "__tidemark-plain-api";
+
     private final Principal principal;
     private final String host;
     private final String clientId;
@@ -26,6 +31,7 @@ public final class Caller {
     private final Consumer<String> onRefusal;
     private final Auditor auditor;
     private final String api;
+    private final Throttle throttle;
 
     private Caller(
             Principal principal,
@@ -35,7 +41,8 @@ public final class Caller {
             @Nullable Supplier<AclPolicy> policy,
             Consumer<String> onRefusal,
             Auditor auditor,
-            String api) {
+            String api,
+            Throttle throttle) {
         this.principal = principal;
         this.host = host;
         this.clientId = clientId;
@@ -44,6 +51,7 @@ public final class Caller {
         this.onRefusal = onRefusal;
         this.auditor = auditor;
         this.api = api;
+        this.throttle = throttle;
     }
 
     /**
@@ -53,22 +61,23 @@ public final class Caller {
      * @param onRefusal given the reason for each refusal
      */
     public static Caller of(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
-        return new Caller(principal, "", "", KafkaListenerId.UNNAMED, policy, onRefusal, Auditor.NONE, "");
+        return new Caller(
+                principal, "", "", KafkaListenerId.UNNAMED, policy, onRefusal, Auditor.NONE, "", Throttle.NONE);
     }
 
     /** The same caller; reported refusals name the client id, unless it is empty. */
     public Caller withClientId(String id) {
-        return new Caller(principal, host, id, kafkaListener, policy, onRefusal, auditor, api);
+        return new Caller(principal, host, id, kafkaListener, policy, onRefusal, auditor, api, throttle);
     }
 
     /** The same caller, at this IP address. */
     public Caller from(String address) {
-        return new Caller(principal, address, clientId, kafkaListener, policy, onRefusal, auditor, api);
+        return new Caller(principal, address, clientId, kafkaListener, policy, onRefusal, auditor, api, throttle);
     }
 
     /** The same caller, connected to that listener. */
     public Caller through(KafkaListenerId listener) {
-        return new Caller(principal, host, clientId, listener, policy, onRefusal, auditor, api);
+        return new Caller(principal, host, clientId, listener, policy, onRefusal, auditor, api, throttle);
     }
 
     /** The listener whose addresses it gets in Kafka's protocol. */
@@ -78,12 +87,35 @@ public final class Caller {
 
     /** The same caller, in a call of that API; its refusals and changes go to the listener's audit log. */
     public Caller calling(String name, Auditor listener) {
-        return new Caller(principal, host, clientId, kafkaListener, policy, onRefusal, listener, name);
+        return new Caller(principal, host, clientId, kafkaListener, policy, onRefusal, listener, name, throttle);
     }
 
     /** Records the changes that it makes. Its refusals are recorded here. */
     public Auditor audit() {
         return auditor.of(api, principal.name(), host, clientId);
+    }
+
+    /** The same caller, whose use is charged to the throttle of its connection. */
+    public Caller throttledBy(Throttle ofConnection) {
+        return new Caller(principal, host, clientId, kafkaListener, policy, onRefusal, auditor, api, ofConnection);
+    }
+
+    public Throttle throttle() {
+        return throttle;
+    }
+
+    /** The name under which its use is counted. */
+    public ClientName clientName() {
+        return ClientName.of(principal, host, clientId);
+    }
+
+    /**
+     * Whether it is a broker, whose own callers have been charged already. Where nobody authenticates only the client id can tell, and there
+     * anybody may delete a quota anyway.
+     */
+    public boolean passesOnForOthers() {
+        return principal.isBroker()
+                || (clientId.equals(PLAIN_API_CLIENT_ID) && policy == null && principal.equals(ANONYMOUS.principal));
     }
 
     public Principal principal() {

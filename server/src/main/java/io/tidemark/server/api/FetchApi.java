@@ -61,15 +61,25 @@ public final class FetchApi {
             callback.accept(order.merge(List.of()));
             return () -> {};
         }
+        int allowedBytes = Math.min(maxBytes, caller.throttle().fetchMaxBytes());
         ConsumerFetch.Request capped = request.withEntries(accepted)
                 .withMaxWaitMs(Math.min(MAX_WAIT_MS, request.maxWaitMs()))
-                .withMaxBytes(Math.min(maxBytes, request.maxBytes()));
-        return handler.fetch(
-                capped,
-                results -> callback.accept(
-                        caller.isRestricted()
-                                ? order.merge(results, result -> authorizedAgain(caller, result))
-                                : order.merge(results)));
+                .withMaxBytes(Math.min(allowedBytes, request.maxBytes()));
+        return handler.fetch(capped, results -> {
+            caller.throttle().fetched(sizeOf(results));
+            callback.accept(
+                    caller.isRestricted()
+                            ? order.merge(results, result -> authorizedAgain(caller, result))
+                            : order.merge(results));
+        });
+    }
+
+    static long sizeOf(List<ConsumerFetch.Result> results) {
+        long sizeBytes = 0;
+        for (ConsumerFetch.Result result : results) {
+            sizeBytes += result.sizeBytes();
+        }
+        return sizeBytes;
     }
 
     /** The error for a part that a transport cannot turn into a value: a missing right comes before {@code malformed}. */

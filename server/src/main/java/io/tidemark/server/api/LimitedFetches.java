@@ -98,10 +98,7 @@ final class LimitedFetches implements FetchPort {
         }
 
         private void onResults(List<ConsumerFetch.Result> results, ReadLease lease, Charge charge) {
-            long sizeBytes = 0;
-            for (ConsumerFetch.Result result : results) {
-                sizeBytes += result.sizeBytes();
-            }
+            long sizeBytes = FetchApi.sizeOf(results);
             try {
                 if (cancelled) {
                     return;

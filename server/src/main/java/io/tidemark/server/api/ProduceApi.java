@@ -35,7 +35,9 @@ public final class ProduceApi {
         PartOrder<Produce.Result> order = new PartOrder<>();
         List<Produce.Part> accepted = new ArrayList<>(request.parts().size());
         PartError ofAll = checkTransaction(caller, request);
+        long sizeBytes = 0;
         for (Produce.Part part : request.parts()) {
+            sizeBytes += part.batches().remaining();
             PartError refusal = ofAll != null ? ofAll : check(caller, request, part);
             if (refusal == null) {
                 order.accepted();
@@ -45,6 +47,7 @@ public final class ProduceApi {
                         new Produce.Result(part.partition(), refusal.error(), refusal.message(), -1, -1, -1, -1));
             }
         }
+        caller.throttle().produced(sizeBytes);
         if (accepted.isEmpty()) {
             callback.accept(order.merge(List.of()));
             return () -> {};

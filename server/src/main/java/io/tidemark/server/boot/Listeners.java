@@ -34,6 +34,7 @@ import io.tidemark.server.http.JvmMeters;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.ClientMeters;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.plain.PlainAccess;
 import java.io.IOException;
@@ -103,6 +104,7 @@ final class Listeners {
                 config.clientListener().advertisedWith(listeners.clientPort()));
         kafka = new KafkaEndpoint(host, components);
         jvmMeters = runtime.isEmbedded() ? null : new JvmMeters(runtime.registry());
+        ClientMeters.register(runtime.registry(), runtime.scheduler(), budgets.throttling());
         sampleBackpressure(runtime, "clients", clients);
         sampleBackpressure(runtime, "peers", components.peers().context());
         http = runtime.isEmbedded()

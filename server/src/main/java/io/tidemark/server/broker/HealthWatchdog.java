@@ -38,7 +38,7 @@ public final class HealthWatchdog {
     /** Name prefixes of the loops without which a broker cannot serve. Requests wait for a flusher in sync mode only. */
     public static List<String> vitalLoops(BrokerConfig config) {
         List<String> names = new ArrayList<>(
-                List.of(BrokerContext.ZOOKEEPER_LOOP, ControllerCommands.LOOP, "cold-reads-", DiskIo.SLOW_LOOPS));
+                List.of(BrokerContext.ZOOKEEPER_LOOP, ControllerCommands.LOOP, DiskIo.COLD_LOOPS, DiskIo.SLOW_LOOPS));
         if (config.log().flush().mode() == FlushMode.SYNC) {
             names.add("log-flusher-");
         }

@@ -11,9 +11,11 @@ import io.tidemark.replication.internal.DiskIo;
 import io.tidemark.replication.internal.FetcherSpread;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.metadata.TopicSettings;
 import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.metrics.SlowDiskMeters;
+import io.tidemark.server.quota.DiskReads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -75,12 +77,17 @@ final class Replicas {
     private static DiskIo diskIo(BrokerEnvironment environment, List<Path> directories) {
         DiskIo io = DiskIo.of(
                 directories,
-                environment.loops(),
+                name -> dividedIfForColdReads(name, environment),
                 environment.diskClock(),
                 environment.threadCounts().io(),
                 environment.budget().heapBytes() / HEAP_PARTS);
         SlowDiskMeters.register(environment.registry(), io, directories);
         return io;
+    }
+
+    private static EventLoops.Loop dividedIfForColdReads(String name, BrokerEnvironment environment) {
+        EventLoops.Loop loop = environment.loops().open(name);
+        return name.startsWith(DiskIo.COLD_LOOPS) ? new DiskReads(loop, environment.clock()) : loop;
     }
 
     private static ReplicationAssembly.Settings settings(BrokerConfig broker, BrokerEnvironment environment) {

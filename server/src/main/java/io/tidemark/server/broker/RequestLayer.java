@@ -22,6 +22,7 @@ import io.tidemark.server.api.LagApi;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.api.PartitionChanges;
 import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.ReadYourWritesRoute;
 import io.tidemark.server.api.RequestMeters;
@@ -124,6 +125,7 @@ public final class RequestLayer {
                         replicas::describeStrays,
                         replicas::removeStrays,
                         broker.commands().loop()),
+                new PartitionChanges(context.metadata()::view, config.topicDefaults()),
                 environment.scheduler());
     }
 

@@ -1,9 +1,12 @@
 package io.tidemark.server.grpc;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.util.AttributeKey;
+import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.OpenConnections;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -17,8 +20,24 @@ public final class Admission extends ChannelInboundHandlerAdapter {
 
     private final OpenConnections connections;
 
-    public Admission(OpenConnections connections) {
+    private Admission(OpenConnections connections) {
         this.connections = connections;
+    }
+
+    /** For a listening socket: the {@link ConnectionRate}, and then this. */
+    public static ChannelHandler to(ClientBudgets budgets) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel server) {
+                server.pipeline()
+                        .addFirst(new ConnectionRate(budgets.throttling()), new Admission(budgets.openConnections()));
+            }
+        };
+    }
+
+    /** Closes a channel that has no event loop yet, which an ordinary close needs. */
+    static void closeUnregistered(Channel channel) {
+        channel.unsafe().closeForcibly();
     }
 
     /** The entry of a channel that was admitted. */
@@ -41,8 +60,7 @@ public final class Admission extends ChannelInboundHandlerAdapter {
         String address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
         Optional<OpenConnections.Connection> admitted = connections.admit(address, () -> disconnect(channel));
         if (admitted.isEmpty()) {
-            // It has no event loop yet, which an ordinary close needs.
-            channel.unsafe().closeForcibly();
+            closeUnregistered(channel);
             return;
         }
         channel.attr(ADMITTED).set(admitted.get());

@@ -2,6 +2,8 @@ package io.tidemark.server.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of the gRPC listener for clients, as its calls see it. Thread-safe. */
@@ -27,6 +29,13 @@ final class ClientChannel {
     synchronized void addCalls(int change) {
         openCalls += change;
         Admission.of(channel).setBusy(openCalls > 0);
+    }
+
+    /** Runs the task on the connection's loop, unless that has stopped. */
+    void later(Duration delay, Runnable task) {
+        if (!channel.eventLoop().isShuttingDown()) {
+            var unused = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     void disconnect() {

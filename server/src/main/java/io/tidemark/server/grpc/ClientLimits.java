@@ -25,6 +25,8 @@ public final class ClientLimits {
     private final ClientIds clientIds;
     private final CallLimits callLimits;
     private final RequestLimits requestLimits;
+    private final CallThrottles throttles;
+    private final Clock clock;
 
     /** Also registers the metrics of the budgets. */
     public ClientLimits(ClientBudgets budgets, MeterRegistry registry, Clock clock) {
@@ -35,11 +37,17 @@ public final class ClientLimits {
         clientIds = new ClientIds(registry);
         callLimits = new CallLimits(budgets.calls(), budgets.responseBytes(), clock);
         requestLimits = new RequestLimits(budgets.messageBytes(), budgets.requestBytes());
+        throttles = new CallThrottles(budgets.throttling(), clock);
+        this.clock = clock;
         budgets.onResponsesFull(callLimits::closeStalled);
     }
 
     void showIn(Health health) {
         connectionLimits.showIn(health);
+    }
+
+    NettyLoops newLoops(String name, int threads) {
+        return NettyLoops.measured(name, threads, clock);
     }
 
     /** A listening socket that admits only as many connections as the budget allows. */
@@ -57,6 +65,7 @@ public final class ClientLimits {
 
     /** The service behind {@link UnreadableMessages} and the limits of calls, requests and responses. */
     ServerServiceDefinition limit(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(UnreadableMessages.refusedBy(service, requestLimits), callLimits);
+        return ServerInterceptors.intercept(
+                UnreadableMessages.refusedBy(service, requestLimits), throttles, callLimits);
     }
 }

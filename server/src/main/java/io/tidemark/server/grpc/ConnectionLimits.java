@@ -56,7 +56,7 @@ final class ConnectionLimits extends ServerTransportFilter {
 
     ServerChannel newServerChannel() {
         ServerChannel channel = new ReflectiveChannelFactory<ServerChannel>(NettyLoops.listening()).newChannel();
-        channel.pipeline().addFirst(new Admission(budgets.openConnections()), new ChannelInboundHandlerAdapter() {
+        channel.pipeline().addFirst(Admission.to(budgets), new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object admitted) {
                 track((Channel) admitted);

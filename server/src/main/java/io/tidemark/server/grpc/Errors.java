@@ -13,6 +13,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.Limit;
 import io.tidemark.server.api.Responder;
+import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,6 +120,13 @@ public final class Errors {
     /** Counts a refusal at the limit. */
     static StatusRuntimeException throttled(Limit limit) {
         return status(Code.RESOURCE_EXHAUSTED, ErrorCode.THROTTLED, limit.hit());
+    }
+
+    static StatusRuntimeException aboveQuota(Duration debt) {
+        return status(
+                Code.RESOURCE_EXHAUSTED,
+                ErrorCode.THROTTLED,
+                "the client has exceeded a quota, and its debt is paid in " + debt.toSeconds() + " s");
     }
 
     /** The details that every status of Tidemark has. */

@@ -68,7 +68,9 @@ final class GrpcListener {
     private GrpcListener(Spec spec, List<BindableService> services) {
         this.spec = spec;
         this.boss = new NettyLoops(spec.name() + "-accept", 1);
-        this.workers = new NettyLoops(spec.name() + "-io", spec.threads());
+        this.workers = spec.limits()
+                .map(limits -> limits.newLoops(spec.name() + "-io", spec.threads()))
+                .orElseGet(() -> new NettyLoops(spec.name() + "-io", spec.threads()));
         this.connections = new ConnectionCount();
         this.server = server(services);
     }

@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import io.tidemark.runtime.Clock;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,17 @@ public final class NettyLoops implements AutoCloseable {
 
     /** @param name of the threads, which are daemons */
     public NettyLoops(String name, int threads) {
-        this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), io());
+        this(name, threads, io());
+    }
+
+    private NettyLoops(String name, int threads, IoHandlerFactory io) {
+        this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), io);
+    }
+
+    /** Loops whose time is divided fairly between clients. */
+    public static NettyLoops measured(String name, int threads, Clock clock) {
+        IoHandlerFactory io = io();
+        return new NettyLoops(name, threads, loop -> new MeasuredIo(io.newHandler(loop), clock));
     }
 
     /** A loop that is alone in its group; the caller shuts the group down. */

@@ -68,6 +68,7 @@ public final class ResponseStream<T> implements OpenStream {
     private final AtomicReference<Runnable> onEnd = new AtomicReference<>(() -> {});
     private final Runnable roomAgain = this::roomAgain;
     private volatile boolean ended;
+    private volatile Runnable onWaitedForRoom = () -> {};
 
     /** @param lease holds the batches of the message until the transport has copied or borrowed them */
     private record Queued<T>(T message, ReadLease lease) {}
@@ -87,6 +88,12 @@ public final class ResponseStream<T> implements OpenStream {
         this.bounds = bounds;
         this.context = context;
         this.meter = meter;
+    }
+
+    /** Runs {@code action} each time that the stream has had to wait for the listener's budget. */
+    public ResponseStream<T> afterWaitsForRoom(Runnable action) {
+        onWaitedForRoom = action;
+        return this;
     }
 
     /** Begins to read; each message goes to {@code handler}, in the order of receipt. */
@@ -287,6 +294,7 @@ public final class ResponseStream<T> implements OpenStream {
     }
 
     private void roomAgain() {
+        onWaitedForRoom.run();
         waitingForRoom.set(false);
         pull();
     }

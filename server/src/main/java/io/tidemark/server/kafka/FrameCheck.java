@@ -19,7 +19,7 @@ final class FrameCheck {
     private static final int START_BYTES = 8;
 
     /** @param frameBytes with the length prefix */
-    record Start(int frameBytes, int apiKey, boolean pipelined) {}
+    record Start(int frameBytes, int apiKey, int version, boolean pipelined) {}
 
     private FrameCheck() {}
 
@@ -40,7 +40,7 @@ final class FrameCheck {
         }
         checkLength(length, Math.max(maxProduceBytes, KafkaLimits.MAX_OTHER_FRAME_BYTES), "any request");
         if (login.expectsRawToken()) {
-            return new Start(Integer.BYTES + length, RAW_TOKEN, false);
+            return new Start(Integer.BYTES + length, RAW_TOKEN, 0, false);
         }
         if (Integer.BYTES + length < START_BYTES) {
             throw new Violation(Reason.MALFORMED, "a frame of " + length + " bytes has no request header");
@@ -62,7 +62,7 @@ final class FrameCheck {
                 length,
                 key == ProduceMessages.API.key() ? maxProduceBytes : KafkaLimits.MAX_OTHER_FRAME_BYTES,
                 api.name());
-        return new Start(Integer.BYTES + length, key, route != null && route.pipelined());
+        return new Start(Integer.BYTES + length, key, version, route != null && route.pipelined());
     }
 
     private static Api<?, ?> saslApi(int key) {

@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +43,7 @@ final class KafkaConnection {
     private final Inbound inbound;
     private final RequestMemory memory;
     private final TakeoverWait takeover;
+    private final ThrottleWait throttle;
     private final Cancellable ticks;
     private final long openedNs;
     private final Deque<Slot<?>> slots = new ArrayDeque<>();
@@ -77,6 +77,7 @@ final class KafkaConnection {
         this.inbound = new Inbound(transport, limits, () -> onLoop(this::roomFound));
         this.memory = new RequestMemory(limits.shared().requestBytes(), context.clock());
         this.takeover = new TakeoverWait(this, context.routes());
+        this.throttle = new ThrottleWait(this, limits.shared().throttling());
         this.openedNs = nowNs();
         this.lastActivityNs = openedNs;
         this.ticks = loop.scheduleEvery(TICK, () -> run(this::checkTimeouts));
@@ -148,6 +149,15 @@ final class KafkaConnection {
     /** Of the latest request. */
     String clientId() {
         return clientId;
+    }
+
+    /** The caller at this connection's address, with the client id of the latest request. */
+    Caller identified(Caller caller) {
+        return caller.from(transport.host()).withClientId(clientId);
+    }
+
+    boolean inLoop() {
+        return loop.inLoop();
     }
 
     /** Thread-safe. */
@@ -262,8 +272,8 @@ final class KafkaConnection {
         inbound.settle();
         transport.setBusy(isBusy());
         boolean finished = slots.isEmpty() && unsentBytes == 0 && (draining || (inputEnded && starved));
-        boolean abandoned =
-                inputEnded && !inbound.isWaitingForRoom() && queuedAppendBytes == 0 && hasPassed(lastActivityNs, TICK);
+        boolean isHeldBack = inbound.isWaitingForRoom() || queuedAppendBytes > 0 || throttle.isWaiting();
+        boolean abandoned = inputEnded && !isHeldBack && hasPassed(lastActivityNs, TICK);
         if (finished || abandoned) {
             close();
         }
@@ -302,6 +312,10 @@ final class KafkaConnection {
                 inbound.awaitBytes(nowNs());
                 return true;
             }
+            if (!inbound.isCharged() && throttle.holds(start, login.caller())) {
+                inbound.holdBack();
+                return false;
+            }
             ByteBuffer frame = inbound.frame(start.frameBytes(), nowNs());
             if (frame == null) {
                 return !inbound.isWaitingForRoom();
@@ -326,7 +340,8 @@ final class KafkaConnection {
         if (apiKey == FrameCheck.RAW_TOKEN) {
             byte[] token = new byte[frame.remaining()];
             frame.get(token);
-            login.rawToken(token, addSlot(SaslAuthenticateMessages.API, 0, Login::rawFrame));
+            login.rawToken(
+                    token, addSlot(SaslAuthenticateMessages.API, 0, (throttleMs, reply) -> Login.rawFrame(reply)));
             return;
         }
         RequestHeader header = RequestHeader.read(frame);
@@ -336,7 +351,7 @@ final class KafkaConnection {
         if (apiKey == versions.key()
                 && (header.apiVersion() < versions.minVersion() || header.apiVersion() > versions.maxVersion())) {
             // This is how clients find the version to use, so it does not count as an error.
-            addSlot(versions, 0, ApiVersionsMessages::writeUnsupportedVersion)
+            this.<Integer>addSlot(versions, 0, (throttleMs, id) -> ApiVersionsMessages.writeUnsupportedVersion(id))
                     .respond(header.correlationId(), ErrorCode.NONE);
         } else if (route != null) {
             start(route, header, frame);
@@ -359,18 +374,20 @@ final class KafkaConnection {
         if (!memory.tryCharge(heapBytes)) {
             return;
         }
-        Slot<R> slot = addSlot(api, version, response -> api.writeResponse(correlationId, version, response));
+        Slot<R> slot = addSlot(
+                api,
+                version,
+                (throttleMs, response) -> api.writeResponse(correlationId, version, throttleMs, response));
         slot.requestBytes = heapBytes;
         handler.accept(request, slot);
         slot.handled();
     }
 
-    private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
+    private <R> Slot<R> addSlot(Api<?, ?> api, int version, Slot.Encoder<R> encoder) {
         Caller known = login.caller();
         Caller caller = known == null
                 ? null
-                : known.from(transport.host())
-                        .withClientId(clientId)
+                : throttle.charged(identified(known))
                         .calling(api.name(), context.disconnects().auditor());
         Slot<R> slot =
                 new Slot<>(this, api, version, caller, encoder, context.meters().of("Kafka" + api.name()));
@@ -380,6 +397,7 @@ final class KafkaConnection {
 
     private void roomFound() {
         inbound.roomFound();
+        throttle.waitedForMemory();
     }
 
     private void checkTimeouts() {

@@ -38,11 +38,11 @@ public final class KafkaListener {
      */
     public KafkaListener(Endpoint address, KafkaContext context, KafkaSecurity security, int threads)
             throws IOException {
-        workers = new NettyLoops("kafka-io", threads);
+        workers = NettyLoops.measured("kafka-io", threads, context.clock());
         ChannelFuture bound = new ServerBootstrap()
                 .group(acceptor.group(), workers.group())
                 .channel(NettyLoops.listening())
-                .handler(new Admission(context.limits().shared().openConnections()))
+                .handler(Admission.to(context.limits().shared()))
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

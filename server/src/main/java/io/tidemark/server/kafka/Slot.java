@@ -2,18 +2,17 @@ package io.tidemark.server.kafka;
 
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.kafka.wire.Api;
-import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.internal.QueuedAppends;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.kafka.Disconnects.Reason;
+import io.tidemark.server.quota.Throttle;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +26,12 @@ final class Slot<R> implements Exchange<R> {
 
     private final KafkaConnection connection;
     private final String api;
-    private final boolean isFetch;
+    private final Throttle.Kind kind;
+    private final Throttle throttle;
     private final int version;
     private final @Nullable Caller caller;
     private final String clientId;
-    private final Function<R, List<ByteBuffer>> encoder;
+    private final Encoder<R> encoder;
     private final RequestMeter meter;
     private final long startNs;
 
@@ -41,6 +41,10 @@ final class Slot<R> implements Exchange<R> {
     private @Nullable Cancellable wait;
     private ReadLease lease = ReadLease.NONE;
 
+    // Confined to the loop.
+    private boolean isHandled;
+    private long chargedNs;
+
     // Confined to the loop, and kept by the connection.
     long requestBytes;
     long frameBytes;
@@ -48,16 +52,23 @@ final class Slot<R> implements Exchange<R> {
     @Nullable
     List<ByteBuffer> frame;
 
+    /** Makes the frame of a response. */
+    @FunctionalInterface
+    interface Encoder<R> {
+        List<ByteBuffer> encode(int throttleTimeMs, R response);
+    }
+
     Slot(
             KafkaConnection connection,
             Api<?, ?> api,
             int version,
             @Nullable Caller caller,
-            Function<R, List<ByteBuffer>> encoder,
+            Encoder<R> encoder,
             RequestMeter meter) {
         this.connection = connection;
         this.api = api.name();
-        this.isFetch = api.key() == FetchMessages.API.key();
+        this.kind = ThrottleWait.kindOf(api.key());
+        this.throttle = caller == null ? Throttle.NONE : caller.throttle();
         this.version = version;
         this.caller = caller;
         this.clientId = connection.clientId();
@@ -98,7 +109,7 @@ final class Slot<R> implements Exchange<R> {
 
     @Override
     public void respond(R response, ErrorCode outcome, ReadLease batches) {
-        end(outcome, batches, () -> encoder.apply(response));
+        end(outcome, batches, () -> encode(response));
     }
 
     @Override
@@ -124,7 +135,7 @@ final class Slot<R> implements Exchange<R> {
                 () -> end(
                         ErrorCode.AUTHENTICATION_FAILED,
                         ReadLease.NONE,
-                        () -> response == null ? List.of() : encoder.apply(response)));
+                        () -> response == null ? List.of() : encode(response)));
     }
 
     @Override
@@ -152,7 +163,7 @@ final class Slot<R> implements Exchange<R> {
     }
 
     boolean isFetch() {
-        return isFetch;
+        return kind == Throttle.Kind.FETCH;
     }
 
     void onLoop(Runnable task) {
@@ -161,7 +172,17 @@ final class Slot<R> implements Exchange<R> {
 
     /** The handler has returned. */
     void handled() {
-        meter.handled(startNs);
+        isHandled = true;
+        throttle.handled(kind, meter.handled(startNs) - startNs - chargedNs);
+    }
+
+    /** A response from within the handler must report the wait for the handler's own time. */
+    private List<ByteBuffer> encode(R response) {
+        if (connection.inLoop() && !isHandled) {
+            chargedNs = meter.nowNs() - startNs;
+            throttle.spent(kind, chargedNs);
+        }
+        return encoder.encode(throttle.throttleTimeMs(kind), response);
     }
 
     /** The size of the response, with its file ranges. */

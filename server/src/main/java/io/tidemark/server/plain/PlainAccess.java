@@ -11,6 +11,7 @@ import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.Caller;
 import io.tidemark.server.grpc.plain.GroupPort;
 import io.tidemark.server.grpc.plain.PublishPort;
 import io.tidemark.server.grpc.plain.SubscribePort;
@@ -68,7 +69,8 @@ public final class PlainAccess implements AutoCloseable {
                 new ClientRuntime(thread, clock, thread.runtime().randomness());
         this.transport = new GrpcTransport(
                 new GrpcTransport.Settings(CALL_TIMEOUT, limits.maxMessageBytes()),
-                own.map(credentials -> TlsContext.toBroker(credentials, Optional.empty())));
+                own.map(credentials -> TlsContext.toBroker(credentials, Optional.empty())),
+                Caller.PLAIN_API_CLIENT_ID);
         this.brokerId = cluster.brokerId();
         this.routes = new ClusterRoutes(cluster);
         this.publisher = new ClusterPublisher(runtime, new Routed(), limits, new TopicChanges(cluster.metadata()));

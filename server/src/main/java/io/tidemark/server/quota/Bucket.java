@@ -22,7 +22,8 @@ final class Bucket {
      * @return the debt afterwards
      */
     long take(double costNs, long nowNs) {
-        paidUntilNs = nowNs + (long) Math.max((double) -burstNs, Math.min((double) maxDebtNs, balanceNs(nowNs) + costNs));
+        paidUntilNs =
+                nowNs + (long) Math.max((double) -burstNs, Math.min((double) maxDebtNs, balanceNs(nowNs) + costNs));
         return debtNs(nowNs);
     }
 

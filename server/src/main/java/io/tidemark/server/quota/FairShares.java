@@ -37,6 +37,9 @@ final class FairShares {
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long MAX_DEBT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Its multiples spread evenly between two integers. */
+    private static final double GOLDEN_RATIO = 1.618_033_988_749_895;
+
     private static final double UNLIMITED = Double.POSITIVE_INFINITY;
 
     /** While it is false nothing is counted, and no lock is taken. */
@@ -51,6 +54,10 @@ final class FairShares {
     private double tenantShare = UNLIMITED;
     private double peakRate;
     private int calmPeriods;
+    private double jitter;
+
+    /** In the period after the capacity has shrunk, clients still wait for what was queued before. */
+    private boolean isDraining;
 
     private static final class Tenant {
         private final Map<String, Client> clients = new HashMap<>();
@@ -95,6 +102,10 @@ final class FairShares {
         return isMeasuring ? count(name, 0, false, nowNs) : 0;
     }
 
+    synchronized int clientCount() {
+        return clientCount;
+    }
+
     private synchronized long count(ClientName name, long amount, boolean waited, long nowNs) {
         if (!isMeasuring) {
             isMeasuring = true;
@@ -130,9 +141,13 @@ final class FairShares {
         if (client.isLight || capacity == UNLIMITED) {
             return 0;
         }
-        long waitNs = client.bucket.take(amount / tenant.clientShare, nowNs);
-        client.wasHeld |= waitNs > 0;
-        return waitNs;
+        double costNs = amount / tenant.clientShare;
+        long debtNs = client.bucket.take(costNs, nowNs);
+        client.wasHeld |= debtNs > 0;
+        // Clients with equal shares would stay in step and come back together, so each is released anywhere in its
+        // turn.
+        jitter = (jitter + GOLDEN_RATIO) % 1;
+        return Math.max(0, debtNs - (long) (jitter * Math.min(costNs, (double) debtNs)));
     }
 
     private void endPeriod(long nowNs) {
@@ -173,10 +188,13 @@ final class FairShares {
     }
 
     private void adjust(Collection<Client> all, double totalRate) {
-        if (totalRate > 0 && all.stream().anyMatch(client -> client.isLight && client.hasWaited)) {
+        if (isDraining) {
+            isDraining = false;
+        } else if (totalRate > 0 && all.stream().anyMatch(client -> client.isLight && client.hasWaited)) {
             peakRate = Math.max(peakRate, totalRate);
             capacity = Math.max(MIN_PART * peakRate, SHRINK * Math.min(capacity, totalRate));
             calmPeriods = 0;
+            isDraining = true;
         } else if (calmPeriods < CALM_PERIODS) {
             capacity *= GROW;
             calmPeriods++;

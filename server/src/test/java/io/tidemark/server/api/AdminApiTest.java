@@ -3,6 +3,7 @@ package io.tidemark.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.mapping.AdminMapper;
@@ -10,6 +11,7 @@ import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.grpc.FakeCall;
 import io.tidemark.server.grpc.UnaryResponder;
+import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
 import io.tidemark.wire.v1.DescribeReplicasResponse;
 import java.util.ArrayDeque;
@@ -32,6 +34,7 @@ final class AdminApiTest {
                 () -> new BrokerReplicas(7, List.of(), List.of()),
                 waiting::add,
                 new StrayCalls(Optional::empty, chosen -> {}, waiting::add),
+                new PartitionChanges(() -> ClusterView.EMPTY, new TopicDefaults(1, 1, 1, false)),
                 scheduler);
         RequestMeter meter = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock()).of("DescribeReplicas");
         Consumer<FakeCall<DescribeReplicasResponse>> describe = call -> api.call(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.groups.GroupCoordinator;
@@ -87,6 +88,7 @@ final class AuthorizationTest {
                     spy(Supplier.class),
                     spy(Executor.class),
                     new StrayCalls(spy(Supplier.class), spy(Consumer.class), spy(Executor.class)),
+                    new PartitionChanges(() -> ClusterView.EMPTY, new TopicDefaults(1, 1, 1, false)),
                     new ManualScheduler(new ManualClock())),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
             new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),

@@ -33,7 +33,7 @@ record FakeApi(int key, String name) implements Api<FakeApi.Request, ByteBuffer>
     }
 
     @Override
-    public List<ByteBuffer> writeResponse(int correlationId, int version, ByteBuffer response) {
+    public List<ByteBuffer> writeResponse(int correlationId, int version, int throttleTimeMs, ByteBuffer response) {
         return List.of(
                 ByteBuffer.allocate(8)
                         .putInt(4 + response.remaining())

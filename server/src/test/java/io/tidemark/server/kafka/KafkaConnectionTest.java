@@ -14,7 +14,10 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.HeartbeatMessages;
+import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.QuotaEntity;
+import io.tidemark.model.QuotaKey;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
@@ -622,6 +625,59 @@ final class KafkaConnectionTest {
         loops.advance(Duration.ofSeconds(1));
 
         assertThat(started).containsOnlyKeys(2);
+    }
+
+    /** A first request of 3,000 bytes at 1,000 a second, which leaves a wait of two seconds. */
+    private Client throttled() {
+        rig.shared
+                .throttling()
+                .adopt(List.of(new ClientQuota(
+                        QuotaEntity.ofClient(QuotaEntity.Part.ABSENT, QuotaEntity.Part.named("c")),
+                        Map.of(QuotaKey.PRODUCER_BYTE_RATE, 1_000.0))));
+        Client client = connect().send(fake(PRODUCE, 1));
+        started.get(1).caller().throttle().produced(3_000);
+        return client;
+    }
+
+    /** librdkafka does not wait by itself (librdkafka#5592). */
+    @Test
+    void shouldRespondAtOnceAndHoldBackTheNextRequestOfAThrottledClient() {
+        Client client = throttled();
+        respond(1, 0);
+
+        client.send(fake(METADATA, 2));
+        respond(2, 0);
+        client.send(fake(PRODUCE, 3, LARGE));
+        loops.advance(Duration.ofMillis(1_999));
+
+        assertThat(client.correlationIds()).containsExactly(1, 2);
+        assertThat(started).containsOnlyKeys(1, 2);
+        assertThat(rig.budget.bytes()).isZero();
+        loops.advance(Duration.ofMillis(1));
+        assertThat(started).containsOnlyKeys(1, 2, 3);
+    }
+
+    @Test
+    void shouldHoldBackTheFirstRequestOfAClientThatHasReconnected() {
+        throttled();
+
+        Client again = connect().send(Frames.apiVersions(0, 7), fake(PRODUCE, 2));
+
+        assertThat(again.correlationIds()).containsExactly(7);
+        assertThat(started).containsOnlyKeys(1);
+        loops.advance(Duration.ofSeconds(2));
+        assertThat(started).containsOnlyKeys(1, 2);
+    }
+
+    @Test
+    void shouldKeepWhatAThrottledClientSentWithoutAcksBeforeItClosed() {
+        Client client = throttled();
+        started.get(1).respondNothing();
+
+        client.send(fake(PRODUCE, 2)).connection.onInputEnded();
+        loops.advance(Duration.ofSeconds(2));
+
+        assertThat(started).containsOnlyKeys(1, 2);
     }
 
     @Test

@@ -98,7 +98,7 @@ final class KafkaFuzzTest {
         EmbeddedChannel channel = new EmbeddedChannel(false, false);
         channels[which] = channel;
         channel.config().setAllocator(allocator);
-        EmbeddedChannel server = new EmbeddedChannel(new Admission(rig.shared.openConnections()));
+        EmbeddedChannel server = new EmbeddedChannel(Admission.to(rig.shared));
         server.writeInbound(channel);
         assertThat(server.<Object>readInbound()).as("admitted").isSameAs(channel);
         boolean sasl = random.nextInt(8) == 0;

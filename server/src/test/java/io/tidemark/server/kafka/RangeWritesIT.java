@@ -188,7 +188,7 @@ final class RangeWritesIT {
         Channel server = new ServerBootstrap()
                 .group(loops)
                 .channel(nio ? NioServerSocketChannel.class : NettyLoops.listening())
-                .handler(new Admission(rig.shared.openConnections()))
+                .handler(Admission.to(rig.shared))
                 .childOption(ChannelOption.SO_SNDBUF, SOCKET_BYTES)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<>() {

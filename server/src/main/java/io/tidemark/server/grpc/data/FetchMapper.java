@@ -59,9 +59,12 @@ final class FetchMapper {
                 order);
     }
 
-    static BatchesResponse toWire(long correlationId, List<Part<FetchPartitionResult>> parts) {
+    static BatchesResponse toWire(long correlationId, int throttleMs, List<Part<FetchPartitionResult>> parts) {
         return new BatchesResponse(
-                FetchResponse.newBuilder().setCorrelationId(correlationId).build(),
+                FetchResponse.newBuilder()
+                        .setCorrelationId(correlationId)
+                        .setThrottleMs(throttleMs)
+                        .build(),
                 FetchResponse.RESULTS_FIELD_NUMBER,
                 FetchPartitionResult.BATCHES_FIELD_NUMBER,
                 parts);

@@ -20,6 +20,7 @@ import io.tidemark.server.grpc.OpenRequest;
 import io.tidemark.server.grpc.ResponseStream;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
+import io.tidemark.server.quota.Throttle;
 import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchServiceGrpc;
@@ -63,7 +64,13 @@ public final class FetchService implements BindableService {
     StreamObserver<FetchRequest> fetch(StreamObserver<BatchesResponse> responses) {
         Caller caller = CallerContext.current();
         return new ResponseStream<>(responses, StreamBounds.FETCH, context, fetchMeter)
-                .read((wire, request) -> fetch(wire, caller, request));
+                .read((wire, request) -> caller.throttle().afterWait(Throttle.Kind.FETCH, () -> {
+                    try {
+                        fetch(wire, caller, request);
+                    } catch (RuntimeException e) {
+                        request.fail(e);
+                    }
+                }));
     }
 
     private void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> observer) {
@@ -94,7 +101,8 @@ public final class FetchService implements BindableService {
         ReadLease lease = parsed.request().lease();
         request.waitsOn(fetches.fetch(caller, parsed.request(), results -> {
             List<Part<FetchPartitionResult>> parts = order.merge(results, FetchMapper::toWire);
-            request.respond(FetchMapper.toWire(correlationId, parts), FetchMapper.firstError(parts), lease);
+            int throttleMs = caller.throttle().throttleTimeMs(Throttle.Kind.FETCH);
+            request.respond(FetchMapper.toWire(correlationId, throttleMs, parts), FetchMapper.firstError(parts), lease);
         }));
     }
 }

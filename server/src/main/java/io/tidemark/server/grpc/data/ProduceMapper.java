@@ -64,9 +64,10 @@ final class ProduceMapper {
     }
 
     static ProduceResponse toWire(
-            long correlationId, PartOrder<PartitionProduceResult> order, List<Produce.Result> results) {
+            long correlationId, int throttleMs, PartOrder<PartitionProduceResult> order, List<Produce.Result> results) {
         return ProduceResponse.newBuilder()
                 .setCorrelationId(correlationId)
+                .setThrottleMs(throttleMs)
                 .addAllResults(order.merge(results, ProduceMapper::toWire))
                 .build();
     }

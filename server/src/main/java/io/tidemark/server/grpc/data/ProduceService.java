@@ -21,6 +21,7 @@ import io.tidemark.server.grpc.OpenRequest;
 import io.tidemark.server.grpc.ResponseStream;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
+import io.tidemark.server.quota.Throttle;
 import io.tidemark.wire.v1.InitProducerIdRequest;
 import io.tidemark.wire.v1.InitProducerIdResponse;
 import io.tidemark.wire.v1.PartitionProduce;
@@ -71,6 +72,7 @@ public final class ProduceService implements BindableService {
     private StreamObserver<Received<ProduceRequest>> produce(StreamObserver<ProduceResponse> responses) {
         Caller caller = CallerContext.current();
         return new ResponseStream<>(responses, StreamBounds.PRODUCE, context, produceMeter)
+                .afterWaitsForRoom(caller.throttle()::waitedForMemory)
                 .read((wire, request) -> append(wire, caller, request));
     }
 
@@ -91,10 +93,10 @@ public final class ProduceService implements BindableService {
             long correlationId = wire.message().getCorrelationId();
             ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, caller);
             PartOrder<PartitionProduceResult> order = parsed.order();
-            request.waitsOn(api.produce(
-                    caller,
-                    parsed.request(),
-                    results -> respond(request, ProduceMapper.toWire(correlationId, order, results))));
+            request.waitsOn(api.produce(caller, parsed.request(), results -> {
+                int throttleMs = caller.throttle().throttleTimeMs(Throttle.Kind.PRODUCE);
+                respond(request, ProduceMapper.toWire(correlationId, throttleMs, order, results));
+            }));
         } finally {
             context.budget().release(sizeBytes);
         }

@@ -53,7 +53,7 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
     record Shared(GroupPort port, EventLoop loop, OpenStreams streams, RequestMeter meter, AtomicInteger reading) {}
 
     GroupSubscriber(StreamObserver<SubscribeGroupResponse> responses, Shared shared, Caller caller, String host) {
-        super(responses, shared.loop(), shared.streams(), shared.meter(), shared.reading());
+        super(responses, shared.loop(), shared.streams(), shared.meter(), shared.reading(), caller.throttle());
         this.port = shared.port();
         this.caller = caller;
         this.host = host;

@@ -149,7 +149,9 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
         context.budget().charge(sizeBytes);
         Cancellable publishing;
         try {
-            publishing = publishesOf(CallerContext.current()).publish(publication, outcome -> {
+            Caller caller = CallerContext.current();
+            caller.throttle().produced(sizeBytes);
+            publishing = publishesOf(caller).publish(publication, outcome -> {
                 answer(responder, outcome);
                 release.run();
             });
@@ -201,8 +203,9 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
 
     @Override
     public StreamObserver<PublishRequest> publishStream(StreamObserver<PublishStreamResponse> answer) {
-        PublishStream stream =
-                new PublishStream(answer, publishesOf(CallerContext.current()), context, streamMeter, scheduler, open);
+        Caller caller = CallerContext.current();
+        PublishStream stream = new PublishStream(
+                answer, publishesOf(caller), caller.throttle(), context, streamMeter, scheduler, open);
         stream.begin();
         return stream;
     }

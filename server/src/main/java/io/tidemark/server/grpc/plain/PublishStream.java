@@ -12,6 +12,7 @@ import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.server.quota.Throttle;
 import io.tidemark.wire.v1.PublishProgress;
 import io.tidemark.wire.v1.PublishRequest;
 import io.tidemark.wire.v1.PublishStreamResponse;
@@ -42,6 +43,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
 
     private final ServerCallStreamObserver<PublishStreamResponse> call;
     private final PublishPort publishes;
+    private final Throttle throttle;
     private final StreamContext context;
     private final RequestMeter meter;
     private final Scheduler scheduler;
@@ -78,12 +80,14 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
     PublishStream(
             StreamObserver<PublishStreamResponse> answer,
             PublishPort publishes,
+            Throttle throttle,
             StreamContext context,
             RequestMeter meter,
             Scheduler scheduler,
             OpenPublishes publishing) {
         this.call = (ServerCallStreamObserver<PublishStreamResponse>) answer;
         this.publishes = publishes;
+        this.throttle = throttle;
         this.context = context;
         this.meter = meter;
         this.scheduler = scheduler;
@@ -123,6 +127,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
             open.put(number, record);
             openBytes += record.sizeBytes;
         }
+        throttle.produced(wire.getSerializedSize());
         context.budget().charge(record.sizeBytes);
         publish(number, record);
     }

@@ -10,6 +10,7 @@ import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.OpenStreams;
+import io.tidemark.server.quota.Throttle;
 import io.tidemark.wire.v1.Isolation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,6 +44,7 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
 
     private final OpenStreams streams;
     private final RequestMeter meter;
+    private final Throttle throttle;
     private final AtomicInteger reading;
     private final long begunAtNs;
 
@@ -52,11 +54,18 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     private long demandedBytes;
     private long tooHeavyBytes;
     private boolean sendsEmptySlices;
+    private boolean isThrottled;
     private boolean ended;
 
     /** @param reading counts those that read */
     ReadingCall(
-            StreamObserver<A> answers, EventLoop loop, OpenStreams streams, RequestMeter meter, AtomicInteger reading) {
+            StreamObserver<A> answers,
+            EventLoop loop,
+            OpenStreams streams,
+            RequestMeter meter,
+            AtomicInteger reading,
+            Throttle throttle) {
+        this.throttle = throttle;
         this.call = (ServerCallStreamObserver<A>) answers;
         this.loop = loop;
         this.streams = streams;
@@ -196,7 +205,10 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     void send(Plain.Slice slice, A response) {
         demandedBytes = 0;
         tooHeavyBytes = 0;
-        slice.records().forEach(record -> credit.spend(PlainMapper.weightBytes(record)));
+        long sizeBytes =
+                slice.records().stream().mapToLong(PlainMapper::weightBytes).sum();
+        credit.spend(sizeBytes);
+        throttle.fetched(sizeBytes);
         write(() -> call.onNext(response));
         flow();
     }
@@ -233,10 +245,19 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     /** Asks for the next slice, if it may be sent. */
     void flow() {
         SubscribePort.Reading from = source;
-        if (ended || from == null) {
+        if (ended || from == null || isThrottled) {
             return;
         }
-        long allowedBytes = Math.min(SLICE_BYTES, credit.leftBytes());
+        long waitNs = throttle.waitNs(Throttle.Kind.FETCH);
+        if (waitNs > 0) {
+            isThrottled = true;
+            loop.schedule(Duration.ofNanos(waitNs), () -> {
+                isThrottled = false;
+                flow();
+            });
+            return;
+        }
+        long allowedBytes = Math.min(Math.min(SLICE_BYTES, throttle.fetchMaxBytes()), credit.leftBytes());
         if (tooHeavyBytes > 0) {
             allowedBytes = credit.admits(tooHeavyBytes) ? tooHeavyBytes : 0;
         }

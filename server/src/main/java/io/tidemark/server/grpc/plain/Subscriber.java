@@ -42,7 +42,7 @@ public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeRes
             RequestMeter meter,
             AtomicInteger reading,
             Caller caller) {
-        super(answers, port.loop(), streams, meter, reading);
+        super(answers, port.loop(), streams, meter, reading, caller.throttle());
         this.port = port;
         this.caller = caller;
     }

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.Message;
+import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Access;
@@ -22,6 +23,7 @@ import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.NotAuthorizedException;
 import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.PartitionQuota;
 import io.tidemark.server.kafka.common.AdminCalls;
 import io.tidemark.server.kafka.common.AdminErrors;
 import java.time.Duration;
@@ -92,6 +94,14 @@ final class AdminJob {
         caller().refusal(needed).ifPresent(reason -> {
             throw new Refusal(denied(needed.type()), reason);
         });
+    }
+
+    /** Before partitions are created or deleted. */
+    void requirePartitionQuota(Api<?, ?> requested) {
+        if (PartitionQuota.canRefuse(requested.key(), version())
+                && !caller().throttle().mayChangePartitions()) {
+            throw new Refusal(KafkaError.THROTTLING_QUOTA_EXCEEDED, "the quota controller_mutation_rate is exceeded");
+        }
     }
 
     <V> V ask(ResourceType resource, Guarded<V> operation) {

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.CreatePartitionsMessages;
 import io.tidemark.kafka.wire.messages.CreatePartitionsMessages.Assignment;
 import io.tidemark.kafka.wire.messages.CreatePartitionsMessages.Request;
 import io.tidemark.kafka.wire.messages.CreatePartitionsMessages.Response;
@@ -46,6 +47,9 @@ final class PartitionCreation {
                 throw new Refusal(KafkaError.INVALID_REPLICA_ASSIGNMENT, "the assignment has no partitions");
             }
             assignments.forEach(each -> request.addAssignmentBuilder().addAllBrokers(each.brokerIds()));
+        }
+        if (!validateOnly) {
+            job.requirePartitionQuota(CreatePartitionsMessages.API);
         }
         return job.call(ResourceType.TOPIC, AdminRequest.ADD_PARTITIONS, request.build())
                 .thenApply(unused -> new TopicResult(name, KafkaError.NONE, null));

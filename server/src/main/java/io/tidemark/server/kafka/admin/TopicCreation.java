@@ -4,6 +4,7 @@ import io.tidemark.core.config.KafkaConfigs;
 import io.tidemark.core.config.LiveConfig;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.CreateTopicsMessages;
 import io.tidemark.kafka.wire.messages.CreateTopicsMessages.Assignment;
 import io.tidemark.kafka.wire.messages.CreateTopicsMessages.Config;
 import io.tidemark.kafka.wire.messages.CreateTopicsMessages.ConfigResult;
@@ -64,6 +65,9 @@ final class TopicCreation {
                 .setValidateOnly(validateOnly)
                 .setRequestId(randomness.nextLong() | 1)
                 .build();
+        if (!validateOnly && job.topic(name).isEmpty()) {
+            job.requirePartitionQuota(CreateTopicsMessages.API);
+        }
         // A deleted topic keeps its name until its replicas are gone, while Kafka's clients may reuse the name at once.
         return job.repeat(
                         () -> job.send(AdminRequest.CREATE_TOPIC, request),

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.DeleteTopicsMessages;
 import io.tidemark.kafka.wire.messages.DeleteTopicsMessages.Request;
 import io.tidemark.kafka.wire.messages.DeleteTopicsMessages.Response;
 import io.tidemark.kafka.wire.messages.DeleteTopicsMessages.Topic;
@@ -46,6 +47,9 @@ final class TopicDeletion {
                 .setName(name)
                 .setTopicId(id.map(TopicId::toString).orElse(""))
                 .build();
+        if (known.isPresent()) {
+            job.requirePartitionQuota(DeleteTopicsMessages.API);
+        }
         return job.call(ResourceType.TOPIC, AdminRequest.DELETE_TOPIC, request)
                 .thenApply(unused ->
                         new TopicResult(name, id.map(TopicId::toUuid).orElse(Absent.TOPIC_ID), KafkaError.NONE, null));

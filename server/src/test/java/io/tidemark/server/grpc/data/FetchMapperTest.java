@@ -48,7 +48,7 @@ final class FetchMapperTest {
         api.fetch(Caller.ANONYMOUS, parsed.request(), all::addAll);
         var parts = parsed.order().merge(all, FetchMapper::toWire);
         firstError = FetchMapper.firstError(parts);
-        return FetchServiceGrpc.getFetchMethod().parseResponse(FetchMapper.toWire(77, parts).stream());
+        return FetchServiceGrpc.getFetchMethod().parseResponse(FetchMapper.toWire(77, 0, parts).stream());
     }
 
     private static ConsumerFetch.Result empty(int partition) {

@@ -33,7 +33,7 @@ final class ProduceMapperTest {
                 ProduceService.REQUESTS.parse(wire.toByteString().newInput()), api, Caller.ANONYMOUS);
         List<Produce.Result> all = new ArrayList<>();
         api.produce(Caller.ANONYMOUS, parsed.request(), all::addAll);
-        return ProduceMapper.toWire(9, parsed.order(), all);
+        return ProduceMapper.toWire(9, 0, parsed.order(), all);
     }
 
     private static PartitionProduce part(String topic, int partition) {

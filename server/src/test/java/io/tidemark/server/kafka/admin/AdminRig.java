@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.tidemark.coordination.broker.AclStore;
+import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
@@ -29,6 +30,7 @@ import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ControllerCall;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.PartitionChanges;
 import io.tidemark.server.api.ReadYourWritesRoute;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.common.RecordingExchange;
@@ -95,6 +97,7 @@ final class AdminRig {
                     () -> held,
                     Runnable::run,
                     null,
+                    new PartitionChanges(this::view, new TopicDefaults(4, 2, 1, false)),
                     scheduler),
             new AclApi(this::store, this::aclPolicy),
             null,

@@ -14,10 +14,16 @@ import io.tidemark.kafka.wire.messages.CreateTopicsMessages.TopicResult;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
+import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.QuotaEntity;
+import io.tidemark.model.QuotaKey;
 import io.tidemark.server.api.AdminRequest;
 import io.tidemark.server.api.ReadYourWritesRoute;
 import io.tidemark.server.kafka.common.RecordingExchange;
+import io.tidemark.server.quota.LoopLoad;
+import io.tidemark.server.quota.Throttle;
+import io.tidemark.server.quota.Throttling;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import java.util.List;
@@ -63,6 +69,34 @@ final class TopicCreationTest {
                 .contains(
                         new ConfigResult("flush.ms", "1", false, 1, false),
                         new ConfigResult("retention.ms", "1000", false, 4, false));
+    }
+
+    @Test
+    void shouldRefuseTopicsWhileTheQuotaIsInDebtAndChargeNoneThatFailed() {
+        Throttling throttling = new Throttling(rig.scheduler.clock(), () -> false);
+        throttling.adopt(List.of(new ClientQuota(
+                QuotaEntity.ofClient(QuotaEntity.Part.DEFAULT, QuotaEntity.Part.ABSENT),
+                Map.of(QuotaKey.CONTROLLER_MUTATION_RATE, 1.0))));
+        Throttle throttle = throttling.open(rig.caller.clientName(), new LoopLoad(), rig.scheduler::schedule);
+        rig.caller = rig.caller.throttledBy(throttle);
+        rig.decider = request -> {
+            CreateTopicRequest create = (CreateTopicRequest) request;
+            if (create.getName().equals("huge")) {
+                return AdminRequest.CREATE_TOPIC.error(ErrorCode.INVALID_PARTITIONS, "too many");
+            }
+            rig.topic(create.getName(), 4, Map.of());
+            return CREATED;
+        };
+
+        Response response = start(false, topic("huge", 1_000_000, 1), topic("first", -1, 1), topic("second", 1, 1))
+                .response();
+
+        assertThat(response.topics())
+                .extracting(TopicResult::errorCode)
+                .containsExactly(KafkaError.INVALID_PARTITIONS, KafkaError.NONE, KafkaError.THROTTLING_QUOTA_EXCEEDED);
+        assertThat(throttle.throttleTimeMs(Throttle.Kind.PARTITION_CHANGE)).isEqualTo(3_000);
+        assertThat(start(true, topic("dry", 1, 1)).response().topics().get(0).errorCode())
+                .isEqualTo(KafkaError.NONE);
     }
 
     @Test

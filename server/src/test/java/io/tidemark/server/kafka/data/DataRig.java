@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.data;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.core.metrics.PurgatoryMetrics;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.core.testkit.ManualClock;
@@ -39,6 +40,7 @@ import io.tidemark.server.api.Limit;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.api.PartitionChanges;
 import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.api.ProducerIdSource;
@@ -124,6 +126,7 @@ final class DataRig {
                         null,
                         null,
                         null,
+                        new PartitionChanges(this::view, new TopicDefaults(1, 1, 1, false)),
                         scheduler),
                 null,
                 null,

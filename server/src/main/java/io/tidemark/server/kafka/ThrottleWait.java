@@ -1,0 +1,120 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.messages.AddOffsetsToTxnMessages;
+import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
+import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
+import io.tidemark.kafka.wire.messages.CreatePartitionsMessages;
+import io.tidemark.kafka.wire.messages.CreateTopicsMessages;
+import io.tidemark.kafka.wire.messages.DeleteTopicsMessages;
+import io.tidemark.kafka.wire.messages.EndTxnMessages;
+import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.kafka.wire.messages.HeartbeatMessages;
+import io.tidemark.kafka.wire.messages.JoinGroupMessages;
+import io.tidemark.kafka.wire.messages.LeaveGroupMessages;
+import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
+import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
+import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
+import io.tidemark.kafka.wire.messages.SyncGroupMessages;
+import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.quota.LoopLoad;
+import io.tidemark.server.quota.Throttle;
+import io.tidemark.server.quota.Throttle.Kind;
+import io.tidemark.server.quota.Throttling;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back a connection's next request while its client is throttled (KIP-219). Only the start of the frame has been read, so it holds
+ * none of the shared memory for requests. Confined to the connection's loop.
+ */
+final class ThrottleWait {
+    private static final Map<Integer, Kind> KINDS = new HashMap<>();
+
+    static {
+        add(Kind.PRODUCE, ProduceMessages.API);
+        add(Kind.FETCH, FetchMessages.API);
+        add(Kind.PARTITION_CHANGE, CreateTopicsMessages.API, CreatePartitionsMessages.API, DeleteTopicsMessages.API);
+        add(
+                Kind.COORDINATION,
+                JoinGroupMessages.API,
+                SyncGroupMessages.API,
+                HeartbeatMessages.API,
+                LeaveGroupMessages.API,
+                ConsumerGroupHeartbeatMessages.API,
+                OffsetCommitMessages.API,
+                AddOffsetsToTxnMessages.API,
+                TxnOffsetCommitMessages.API,
+                EndTxnMessages.API);
+    }
+
+    private final KafkaConnection connection;
+    private final Throttling throttling;
+    private @Nullable Throttle throttle;
+    private boolean isWaiting;
+
+    ThrottleWait(KafkaConnection connection, Throttling throttling) {
+        this.connection = connection;
+        this.throttling = throttling;
+    }
+
+    private static void add(Kind kind, Api<?, ?>... apis) {
+        for (Api<?, ?> api : apis) {
+            KINDS.put(api.key(), kind);
+        }
+    }
+
+    static Kind kindOf(int apiKey) {
+        return KINDS.getOrDefault(apiKey, Kind.OTHER);
+    }
+
+    /** The caller of a request, with the connection's throttle. */
+    Caller charged(Caller caller) {
+        return caller.throttledBy(throttleOf(caller));
+    }
+
+    /** Whether the request must not start yet. If so, the connection gets an event when it may. */
+    boolean holds(FrameCheck.Start start, @Nullable Caller caller) {
+        if (!isWaiting && caller != null && !isExempt(start)) {
+            Throttle own = throttle == null ? throttleOf(connection.identified(caller)) : throttle;
+            long waitNs = own.waitNs(kindOf(start.apiKey()));
+            if (waitNs > 0) {
+                isWaiting = true;
+                connection.later(Duration.ofNanos(waitNs), () -> isWaiting = false);
+            }
+        }
+        return isWaiting;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    void waitedForMemory() {
+        if (throttle != null) {
+            throttle.waitedForMemory();
+        }
+    }
+
+    /** Clients give the start of a connection and a login little time. A request that can be refused need not wait. */
+    private boolean isExempt(FrameCheck.Start start) {
+        int key = start.apiKey();
+        return (key == ApiVersionsMessages.API.key() && throttle == null)
+                || key == SaslHandshakeMessages.API.key()
+                || key == SaslAuthenticateMessages.API.key()
+                || key == FrameCheck.RAW_TOKEN
+                || PartitionQuota.canRefuse(key, start.version());
+    }
+
+    private Throttle throttleOf(Caller caller) {
+        if (throttle == null) {
+            throttle = throttling.open(caller.clientName(), LoopLoad.ofThisThread(), connection::later);
+        }
+        throttle.identify(caller.clientId());
+        return throttle;
+    }
+}

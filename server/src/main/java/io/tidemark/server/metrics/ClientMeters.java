@@ -1,0 +1,103 @@
+package io.tidemark.server.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.tidemark.model.ClientUsage;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.quota.Throttling;
+import io.tidemark.text.internal.Escapes;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** Who uses this broker most, and who is throttled. Clients choose their ids, so each metric has series for the largest values only. */
+public final class ClientMeters {
+    static final int MAX_SERIES = 100;
+    static final Duration REFRESH = Duration.ofSeconds(5);
+
+    private static final int MAX_LABEL_LENGTH = 255;
+
+    private final Throttling throttling;
+    private final List<Ranking> rankings;
+
+    private record Ranking(MultiGauge gauge, ToDoubleFunction<ClientUsage> value) {
+        /** Names that differ only in what a label cannot show share a series. */
+        void show(List<ClientUsage> all) {
+            Map<Tags, Double> largest = all.stream()
+                    .filter(usage -> value.applyAsDouble(usage) > 0)
+                    .sorted(Comparator.comparingDouble(value).reversed())
+                    .limit(MAX_SERIES)
+                    .collect(Collectors.toMap(ClientMeters::tags, value::applyAsDouble, Double::sum));
+            gauge.register(
+                    largest.entrySet().stream()
+                            .<MultiGauge.Row<?>>map(each -> MultiGauge.Row.of(each.getKey(), each.getValue()))
+                            .toList(),
+                    true);
+        }
+    }
+
+    private ClientMeters(MeterRegistry registry, Throttling throttling) {
+        this.throttling = throttling;
+        rankings = List.of(
+                ranking(
+                        registry,
+                        "produce.rate.bytes",
+                        "bytes a second that it produces",
+                        ClientUsage::bytesInPerSecond),
+                ranking(registry, "fetch.rate.bytes", "bytes a second that it fetches", ClientUsage::bytesOutPerSecond),
+                ranking(
+                        registry,
+                        "request.ratio",
+                        "threads that its requests keep busy",
+                        each -> each.requestPercentage() / 100),
+                ranking(
+                        registry,
+                        "throttled.ratio",
+                        "how much of the time it waits",
+                        each -> each.throttledPercentage() / 100));
+    }
+
+    /** Keeps the metrics current while the scheduler runs. */
+    public static void register(MeterRegistry registry, Scheduler scheduler, Throttling throttling) {
+        for (String reason : Throttling.REASONS) {
+            FunctionCounter.builder(
+                            "tidemark.throttle",
+                            throttling,
+                            each -> each.waited(reason).toNanos() / 1e9)
+                    .description("how long connections were made to wait")
+                    .baseUnit("seconds")
+                    .tag("reason", reason)
+                    .register(registry);
+        }
+        scheduler.scheduleEvery(REFRESH, new ClientMeters(registry, throttling)::refresh);
+    }
+
+    private static Ranking ranking(
+            MeterRegistry registry, String name, String description, ToDoubleFunction<ClientUsage> value) {
+        return new Ranking(
+                MultiGauge.builder("tidemark.client." + name)
+                        .description("of one client, " + description)
+                        .register(registry),
+                value);
+    }
+
+    private static Tags tags(ClientUsage usage) {
+        return Tags.of(
+                "user",
+                Escapes.masked(usage.user(), MAX_LABEL_LENGTH),
+                "host",
+                usage.host(),
+                "client.id",
+                Escapes.masked(usage.clientId(), MAX_LABEL_LENGTH));
+    }
+
+    private void refresh() {
+        List<ClientUsage> all = throttling.usage();
+        rankings.forEach(ranking -> ranking.show(all));
+    }
+}
