@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * twin is not added beside it.
  */
 public record AclChange(List<Acl> create, List<Acl> delete) {
-    /** Of a cluster: so many of the longest entries on topics fit one ZooKeeper node. */
-    public static final int MAX_ACLS = 2_000;
+    /** Of a cluster, from storage format 3 on; 2,000 before. */
+    public static final int MAX_ACLS = 100_000;
 
     /** Throws {@link IllegalArgumentException} if it is too large or contradicts itself. */
     public AclChange {
@@ -59,6 +59,6 @@ public record AclChange(List<Acl> create, List<Acl> delete) {
     }
 
     private static Optional<Acl> strictTwin(Acl acl) {
-        return acl.twin().filter(Acl::strict);
+        return acl.strict() ? Optional.empty() : acl.twin();
     }
 }

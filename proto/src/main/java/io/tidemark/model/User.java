@@ -10,8 +10,8 @@ import java.util.TreeMap;
  * @param iterations of each credential that the user has, in the order of the mechanisms
  */
 public record User(Principal name, Map<ScramMechanism, Integer> iterations) {
-    /** Per cluster; all users are stored in one ZooKeeper node. */
-    public static final int MAX_USERS = 1_000;
+    /** Of a cluster, from storage format 3 on; 1,000 before. */
+    public static final int MAX_USERS = 20_000;
 
     public User {
         iterations = Collections.unmodifiableMap(new TreeMap<>(iterations));

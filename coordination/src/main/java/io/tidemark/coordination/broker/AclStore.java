@@ -2,39 +2,38 @@ package io.tidemark.coordination.broker;
 
 import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.coordination.zookeeper.StoredAcls;
-import io.tidemark.coordination.zookeeper.ZkCodec;
-import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
-import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.StorageFormat;
 import io.tidemark.runtime.EventLoop;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's ACLs in one node, which every broker watches and any broker replaces by compare-and-set. State is confined to the
- * session's loop, where all answers are given; methods may be called on any thread.
+ * The cluster's ACLs in ZooKeeper, which every broker watches and any broker changes. State is confined to the loop, where all
+ * callbacks run; methods may be called on any thread.
  *
- * <p>While ZooKeeper is away the last ACLs stand. A node that cannot be understood allows nothing, and is not overwritten;
+ * <p>While ZooKeeper is away the last ACLs stand. If a node cannot be understood, no ACL allows anything, and none is changed;
  * for single entries see {@link StoredAcls}.
  */
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
+    private static final int MAX_LOGGED = 100;
 
-    private final ZkSession session;
-    private final WatchedNode node;
-    private final EventLoop loop;
+    private final WatchedSet<Entry, Boolean> set;
     private final Consumer<List<Acl>> listener;
 
-    private boolean altering;
     private volatile List<String> unreadable = List.of();
 
     /** What became of a change. */
@@ -46,111 +45,113 @@ public final class AclStore {
         record Refused(ErrorCode error, String message) implements Outcome {}
     }
 
-    /** @param listener is told all ACLs after each change, and maybe in between */
+    /** A key of the set; the values mean nothing. */
+    private sealed interface Entry {}
+
+    private record Readable(Acl acl) implements Entry {}
+
+    private record Unreadable(String json) implements Entry {}
+
+    /**
+     * @param loop need not be the session's, and should not if there are many ACLs
+     * @param listener is told all ACLs after each change, and maybe in between
+     */
     public AclStore(ZkSession session, EventLoop loop, Consumer<List<Acl>> listener) {
-        this.session = session;
-        this.node = new WatchedNode(session, loop, ZkPaths.ACLS);
-        this.loop = loop;
         this.listener = listener;
+        this.set = new WatchedSet<>(session, loop, new Kind(), this::adopt);
+    }
+
+    /** How many ACLs a cluster of that storage format can have. */
+    public static int limit(int format) {
+        return new Kind().spec().limit(format);
     }
 
     /** Reads and watches, until the session is closed. */
     public void start() {
-        node.watch(read -> adopt(decode(read)));
+        set.start();
     }
 
-    private void adopt(Decoded<StoredAcls> acls) {
-        StoredAcls stored = acls.toOptional().orElse(StoredAcls.NONE);
-        List<String> skipped = acls.isOk() ? stored.unreadable() : List.of(acls.problem());
+    private void adopt(Map<Entry, Boolean> entries, String problem) {
+        StoredAcls stored = stored(entries);
+        List<String> skipped = problem.isEmpty() ? stored.unreadable() : List.of(problem);
         if (!skipped.isEmpty() && !skipped.equals(unreadable)) {
             LOG.error(
                     "this version cannot read these ACLs; they grant nothing and deny everything they might cover: {}",
-                    skipped);
+                    skipped.stream().limit(MAX_LOGGED).toList());
         }
         unreadable = skipped;
         listener.accept(stored.inForce());
     }
 
-    /** How many entries cannot be read; 1 if the whole node cannot. */
+    /** How many entries cannot be read; 1 if a whole node cannot. */
     public int unreadable() {
         return unreadable.size();
     }
 
-    /** Answers once, when the change is durable and the listener knows it. One change at a time is taken. */
+    /** Calls back once, when the change is durable and the listener knows it. */
     public void alter(AclChange change, boolean validateOnly, Consumer<Outcome> answer) {
-        loop.execute(() -> {
-            if (altering) {
-                answer.accept(contended());
-                return;
-            }
-            altering = true;
-            Consumer<Outcome> finish = outcome -> {
-                altering = false;
-                answer.accept(outcome);
-            };
-            ClusterFormat.read(session, format -> {
-                Optional<Acl> tooNew =
-                        change.create().stream().filter(Acl::needsFormat3).findFirst();
-                if (format.isEmpty()) {
-                    finish.accept(new Outcome.Refused(ErrorCode.BROKER_NOT_AVAILABLE, "ZooKeeper does not respond"));
-                } else if (tooNew.isPresent() && format.get() < StorageFormat.LARGE_TOPICS) {
-                    finish.accept(new Outcome.Refused(
-                            ErrorCode.FORMAT_TOO_OLD, ClusterFormat.tooOld("the ACL " + tooNew.get(), format.get())));
-                } else {
-                    node.read(found -> replace(found, change, validateOnly, finish));
-                }
-            });
-        });
+        set.change(
+                entries -> apply(change, entries),
+                validateOnly,
+                effect -> answer.accept(new Outcome.Done(effect)),
+                (error, message) -> answer.accept(new Outcome.Refused(error, message)));
     }
 
-    private void replace(ZkResult<ZkNode> found, AclChange change, boolean validateOnly, Consumer<Outcome> answer) {
-        Decoded<StoredAcls> stored = decode(found.value());
-        StoredAcls before = stored.toOptional().orElse(StoredAcls.NONE);
-        StoredAcls after = new StoredAcls(change.applyTo(before.readable()), before.unreadable());
-        Outcome done = new Outcome.Done(change.effectOn(before.readable()));
-        String text = after.encode(stored.carry());
-        if (!WatchedNode.isConclusive(found)) {
-            answer.accept(new Outcome.Refused(
-                    ErrorCode.BROKER_NOT_AVAILABLE, "cannot read the ACLs in ZooKeeper: " + found.kind()));
-        } else if (!stored.isOk()) {
-            answer.accept(new Outcome.Refused(ErrorCode.INVALID_CONFIG, stored.problem()));
-        } else if (after.size() > AclChange.MAX_ACLS) {
-            answer.accept(new Outcome.Refused(
-                    ErrorCode.POLICY_VIOLATION,
-                    "a cluster can have at most " + AclChange.MAX_ACLS + " ACLs, and this change would result in "
-                            + after.size() + "; use prefixes"));
-        } else if (!WatchedNode.fits(text)) {
-            answer.accept(new Outcome.Refused(
-                    ErrorCode.POLICY_VIOLATION,
-                    "the ACLs would take more than " + WatchedNode.MAX_BYTES + " bytes; use prefixes"));
-        } else if (validateOnly) {
-            answer.accept(done);
-        } else {
-            node.replace(found.value(), text, written -> {
-                if (written == ZkResult.Kind.OK) {
-                    listener.accept(after.inForce());
-                    answer.accept(done);
-                } else {
-                    answer.accept(unwritten(written));
-                }
+    /** Looks only at the entries that the change names and at their twins. Returns its effect. */
+    private static AclChange apply(AclChange change, Map<Entry, Boolean> entries) {
+        List<Acl> before = Stream.concat(change.create().stream(), change.delete().stream())
+                .flatMap(acl -> Stream.concat(Stream.of(acl), acl.twin().stream()))
+                .filter(acl -> entries.containsKey(new Readable(acl)))
+                .toList();
+        List<Acl> after = change.applyTo(before);
+        Set<Acl> kept = new HashSet<>(after);
+        before.stream().filter(acl -> !kept.contains(acl)).forEach(acl -> entries.remove(new Readable(acl)));
+        after.forEach(acl -> entries.put(new Readable(acl), true));
+        return change.effectOn(before);
+    }
+
+    private static StoredAcls stored(Map<Entry, Boolean> entries) {
+        List<Acl> readable = new ArrayList<>();
+        List<String> unreadable = new ArrayList<>();
+        for (Entry entry : entries.keySet()) {
+            if (entry instanceof Readable known) {
+                readable.add(known.acl());
+            } else if (entry instanceof Unreadable unknown) {
+                unreadable.add(unknown.json());
+            }
+        }
+        return new StoredAcls(readable, unreadable);
+    }
+
+    private static final class Kind implements SetKind<Entry, Boolean> {
+        private static final AclChange NO_CHANGE = new AclChange(List.of(), List.of());
+
+        @Override
+        public Spec spec() {
+            return new Spec(ZkPaths.ACLS, "ACLs", 2_000, AclChange.MAX_ACLS);
+        }
+
+        @Override
+        public Decoded<Map<Entry, Boolean>> decode(String text) {
+            return StoredAcls.decode(text).map(stored -> {
+                Map<Entry, Boolean> entries = new LinkedHashMap<>();
+                // An older version may have added an entry beside its strict twin, which this drops.
+                NO_CHANGE.applyTo(stored.readable()).forEach(acl -> entries.put(new Readable(acl), true));
+                stored.unreadable().forEach(json -> entries.put(new Unreadable(json), true));
+                return entries;
             });
         }
-    }
 
-    private static Outcome unwritten(ZkResult.Kind kind) {
-        return WatchedNode.isConflict(kind)
-                ? contended()
-                : new Outcome.Refused(
-                        ErrorCode.REQUEST_TIMED_OUT, "ZooKeeper did not confirm the change (" + kind + "); retry");
-    }
+        @Override
+        public String encode(Map<Entry, Boolean> entries, String carry, boolean inChunk) {
+            return inChunk ? stored(entries).encodeChunk(carry) : stored(entries).encode(carry);
+        }
 
-    private static Outcome contended() {
-        return new Outcome.Refused(ErrorCode.THROTTLED, "the ACLs are being changed concurrently");
-    }
-
-    private static Decoded<StoredAcls> decode(@Nullable ZkNode node) {
-        return node == null
-                ? new Decoded<>(ZkPaths.ACLS, StoredAcls.NONE, ZkCodec.NOTHING_CARRIED, "")
-                : StoredAcls.decode(node.data());
+        @Override
+        public Optional<String> needsFormat3(Entry entry) {
+            return entry instanceof Readable known && known.acl().needsFormat3()
+                    ? Optional.of("the ACL " + known.acl())
+                    : Optional.empty();
+        }
     }
 }

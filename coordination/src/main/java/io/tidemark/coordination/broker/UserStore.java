@@ -2,45 +2,39 @@ package io.tidemark.coordination.broker;
 
 import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.coordination.zookeeper.StoredUsers;
-import io.tidemark.coordination.zookeeper.ZkCodec;
-import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
-import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.StorageFormat;
+import io.tidemark.model.Principal;
 import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.Randomness;
-import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's SASL users in one node, which every broker watches and any broker replaces by compare-and-set. State is confined
- * to the session's loop, where callbacks run; methods may be called on any thread.
+ * The cluster's SASL users in ZooKeeper, which every broker watches and any broker changes. State is confined to the loop, where
+ * callbacks run; methods may be called on any thread.
  *
- * <p>While ZooKeeper is unreachable, the users that were last read stay valid. An unreadable node authenticates nobody, and is not overwritten.
+ * <p>While ZooKeeper is unreachable, the users that were last read stay valid. If a node is unreadable, nobody authenticates, and no user
+ * is changed.
  */
 public final class UserStore {
-    static final int MAX_WAITING = 64;
-
     private static final Logger LOG = LoggerFactory.getLogger(UserStore.class);
-    private static final int MAX_ATTEMPTS = 10;
+    private static final Optional<String> DECOY_KEY = Optional.empty();
 
-    private final ZkSession session;
-    private final WatchedNode node;
-    private final EventLoop loop;
+    /** Holds the {@linkplain StoredUsers#split parts}. */
+    private final WatchedSet<Optional<String>, StoredUsers> set;
+
     private final Randomness randomness;
     private final Consumer<StoredUsers> listener;
-    /** The first is in progress. Changes queue because Kafka's clients do not retry a refusal. */
-    private final Queue<Pending> waiting = new ArrayDeque<>();
 
     private volatile int unreadable;
 
@@ -52,23 +46,27 @@ public final class UserStore {
      */
     public record Outcome(ErrorCode error, String message, List<UserChange.Result> results) {}
 
-    private record Pending(List<UserChange> changes, boolean validateOnly, Consumer<Outcome> callback) {}
-
-    /** @param listener gets all users after each change, and maybe in between */
+    /**
+     * @param loop need not be the session's, and should not if there are many users
+     * @param listener gets all users after each change, and maybe in between
+     */
     public UserStore(ZkSession session, EventLoop loop, Randomness randomness, Consumer<StoredUsers> listener) {
-        this.session = session;
-        this.node = new WatchedNode(session, loop, ZkPaths.USERS);
-        this.loop = loop;
         this.randomness = randomness;
         this.listener = listener;
+        this.set = new WatchedSet<>(session, loop, new Kind(), this::adopt);
+    }
+
+    /** How many users a cluster of that storage format can have. */
+    public static int limit(int format) {
+        return new Kind().spec().limit(format);
     }
 
     /** Reads and watches, until the session is closed. */
     public void start() {
-        node.watch(read -> adopt(decode(read)));
+        set.start();
     }
 
-    /** How many users have no usable credential; 1 if the whole node is unreadable. */
+    /** How many users have no usable credential; 1 if a whole node is unreadable. */
     public int unreadable() {
         return unreadable;
     }
@@ -80,23 +78,18 @@ public final class UserStore {
 
     /** The same, or only its outcome. */
     public void alter(List<UserChange> changes, boolean validateOnly, Consumer<Outcome> callback) {
-        loop.execute(() -> {
-            if (waiting.size() == MAX_WAITING) {
-                callback.accept(new Outcome(ErrorCode.THROTTLED, "too many changes of users are waiting", List.of()));
-                return;
-            }
-            waiting.add(new Pending(changes, validateOnly, callback));
-            if (waiting.size() == 1) {
-                attempt(1);
-            }
-        });
+        set.change(
+                parts -> apply(changes, parts),
+                validateOnly,
+                results -> callback.accept(new Outcome(ErrorCode.NONE, "", results)),
+                (error, message) -> callback.accept(new Outcome(error, message, List.of())));
     }
 
-    private void adopt(Decoded<StoredUsers> read) {
-        StoredUsers users = read.toOptional().orElse(StoredUsers.NONE);
-        int skipped = read.isOk() ? users.size() - users.list().size() : 1;
-        if (!read.isOk()) {
-            LOG.error("no SASL user can authenticate: {}", read.problem());
+    private void adopt(Map<Optional<String>, StoredUsers> parts, String problem) {
+        StoredUsers users = StoredUsers.join(parts.values());
+        int skipped = problem.isEmpty() ? users.size() - users.list().size() : 1;
+        if (!problem.isEmpty()) {
+            LOG.error("no SASL user can authenticate: {}", problem);
         } else if (skipped > 0 && skipped != unreadable) {
             LOG.error(
                     "{} users in {} cannot authenticate: this version cannot use their credentials",
@@ -107,86 +100,43 @@ public final class UserStore {
         listener.accept(users);
     }
 
-    private void attempt(int number) {
-        ClusterFormat.read(session, format -> {
-            Optional<UserChange> tooNew = waiting.element().changes().stream()
-                    .filter(change -> !change.set().isEmpty() && !change.user().isSimple())
-                    .findFirst();
-            if (format.isEmpty()) {
-                refuse(ErrorCode.BROKER_NOT_AVAILABLE, "ZooKeeper does not respond");
-            } else if (tooNew.isPresent() && format.get() < StorageFormat.LARGE_TOPICS) {
-                refuse(
-                        ErrorCode.FORMAT_TOO_OLD,
-                        ClusterFormat.tooOld("the user " + tooNew.get().user(), format.get()));
-            } else {
-                readAndReplace(number);
-            }
-        });
+    /** Looks only at the users that the changes name. */
+    private List<UserChange.Result> apply(List<UserChange> changes, Map<Optional<String>, StoredUsers> parts) {
+        List<StoredUsers> named = Stream.concat(
+                        Stream.of(DECOY_KEY),
+                        changes.stream().map(change -> Optional.of(change.user().name())))
+                .map(parts::remove)
+                .filter(Objects::nonNull)
+                .toList();
+        StoredUsers.Changed changed = StoredUsers.join(named).apply(changes, randomness);
+        parts.putAll(changed.users().split());
+        return changed.results();
     }
 
-    private void readAndReplace(int number) {
-        node.read(found -> {
-            Decoded<StoredUsers> before = decode(found.value());
-            if (!WatchedNode.isConclusive(found)) {
-                refuse(ErrorCode.BROKER_NOT_AVAILABLE, "cannot read the users in ZooKeeper: " + found.kind());
-            } else if (!before.isOk()) {
-                refuse(ErrorCode.INVALID_CONFIG, before.problem());
-            } else {
-                replace(found.value(), before, number);
-            }
-        });
-    }
-
-    private void replace(@Nullable ZkNode old, Decoded<StoredUsers> before, int number) {
-        StoredUsers.Changed after = before.orThrow().apply(waiting.element().changes(), randomness);
-        String text = after.users().encode(before.carry());
-        if (after.users().size() > Math.max(User.MAX_USERS, before.orThrow().size()) || !WatchedNode.fits(text)) {
-            refuse(
-                    ErrorCode.POLICY_VIOLATION,
-                    "a cluster has at most " + User.MAX_USERS + " users, in " + WatchedNode.MAX_BYTES + " bytes");
-            return;
+    private static final class Kind implements SetKind<Optional<String>, StoredUsers> {
+        @Override
+        public Spec spec() {
+            return new Spec(ZkPaths.USERS, "users", 1_000, User.MAX_USERS);
         }
-        if (waiting.element().validateOnly()) {
-            finish(new Outcome(ErrorCode.NONE, "", after.results()));
-            return;
+
+        @Override
+        public Decoded<Map<Optional<String>, StoredUsers>> decode(String text) {
+            return StoredUsers.decode(text).map(StoredUsers::split);
         }
-        node.replace(old, text, written -> {
-            if (written == ZkResult.Kind.OK) {
-                listener.accept(after.users());
-                finish(new Outcome(ErrorCode.NONE, "", after.results()));
-            } else if (WatchedNode.isConflict(written)) {
-                retry(number);
-            } else {
-                refuse(
-                        ErrorCode.REQUEST_TIMED_OUT,
-                        "ZooKeeper did not confirm the change (" + written + "); it may have been applied");
-            }
-        });
-    }
 
-    private void retry(int failed) {
-        if (failed < MAX_ATTEMPTS) {
-            attempt(failed + 1);
-        } else {
-            refuse(ErrorCode.THROTTLED, "other brokers keep changing the users; try again");
+        @Override
+        public String encode(Map<Optional<String>, StoredUsers> parts, String carry, boolean inChunk) {
+            return StoredUsers.join(parts.values()).encode(carry);
         }
-    }
 
-    private void refuse(ErrorCode error, String message) {
-        finish(new Outcome(error, message, List.of()));
-    }
-
-    private void finish(Outcome outcome) {
-        Pending done = waiting.remove();
-        if (!waiting.isEmpty()) {
-            attempt(1);
+        @Override
+        public Optional<String> needsFormat3(Optional<String> name) {
+            return name.map(Principal::new).filter(user -> !user.isSimple()).map(user -> "the user name " + user);
         }
-        done.callback().accept(outcome);
-    }
 
-    private static Decoded<StoredUsers> decode(@Nullable ZkNode node) {
-        return node == null
-                ? new Decoded<>(ZkPaths.USERS, StoredUsers.NONE, ZkCodec.NOTHING_CARRIED, "")
-                : StoredUsers.decode(node.data());
+        @Override
+        public int size(Map<Optional<String>, StoredUsers> parts) {
+            return parts.size() - (parts.containsKey(DECOY_KEY) ? 1 : 0);
+        }
     }
 }

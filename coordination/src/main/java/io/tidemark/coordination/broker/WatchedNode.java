@@ -1,5 +1,6 @@
 package io.tidemark.coordination.broker;
 
+import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
@@ -9,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node that every broker watches, and that any broker replaces by compare-and-set. Confined to the session's loop. */
+/** A node that every broker watches, and that any broker replaces by compare-and-set. Confined to its loop, which need not be the session's. */
 final class WatchedNode {
     /** ZooKeeper closes the connection of a client that writes 1 MiB. */
     static final int MAX_BYTES = 1_000_000;
@@ -51,13 +52,13 @@ final class WatchedNode {
     void watch(Consumer<@Nullable ZkNode> listener) {
         session.onState(state -> {
             if (state == ZkSession.State.CONNECTED) {
-                readAndWatch(listener);
+                loop.execute(() -> readAndWatch(listener));
             }
         });
     }
 
     void read(Consumer<ZkResult<ZkNode>> callback) {
-        session.get(path, ZkSession.ZkWatch.NONE, callback);
+        session.get(path, ZkSession.ZkWatch.NONE, found -> loop.execute(() -> callback.accept(found)));
     }
 
     /**
@@ -66,10 +67,11 @@ final class WatchedNode {
      * @param old null if there was no node
      */
     void replace(@Nullable ZkNode old, String text, Consumer<ZkResult.Kind> callback) {
+        Consumer<ZkResult<ZkStat>> written = result -> loop.execute(() -> callback.accept(result.kind()));
         if (old == null) {
-            session.create(path, text, ZkSession.CreateMode.PERSISTENT, result -> callback.accept(result.kind()));
+            session.create(path, text, ZkSession.CreateMode.PERSISTENT, written);
         } else {
-            session.set(path, text, old.stat().version(), result -> callback.accept(result.kind()));
+            session.set(path, text, old.stat().version(), written);
         }
     }
 
@@ -80,7 +82,7 @@ final class WatchedNode {
                 readAndWatch(listener);
             }
         };
-        session.exists(path, changed -> again.run(), watched -> {
+        session.exists(path, changed -> loop.execute(again), watched -> {
             if (!isConclusive(watched)) {
                 loop.schedule(RETRY, again);
             }

@@ -22,10 +22,20 @@ import java.util.stream.Stream;
 final class AclMessages {
     private AclMessages() {}
 
+    /** For a node that older versions may read. */
     static AclsNode node(List<Acl> acls) {
+        return node(acls, true);
+    }
+
+    /** Only versions that know strict entries read chunks, so each entry is written once. */
+    static AclsNode chunk(List<Acl> acls) {
+        return node(acls, false);
+    }
+
+    private static AclsNode node(List<Acl> acls, boolean forOlderVersions) {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
         for (Acl acl : acls) {
-            boolean inSection = acl.strict() && !acl.needsFormat3();
+            boolean inSection = forOlderVersions && acl.strict() && !acl.needsFormat3();
             if (inSection) {
                 fill(node.getStrictBuilder().addAclsBuilder(), acl);
             }

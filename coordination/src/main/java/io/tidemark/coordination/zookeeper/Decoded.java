@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import java.util.function.Function;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ public record Decoded<T>(String path, @Nullable T value, String carry, String pr
     /** The value, if the text was good. */
     public Optional<T> toOptional() {
         return Optional.ofNullable(value);
+    }
+
+    /** The same outcome, with a good value converted. */
+    public <U> Decoded<U> map(Function<T, U> converter) {
+        return new Decoded<>(path, toOptional().map(converter).orElse(null), carry, problem);
     }
 
     /** The value; throws {@link BadNodeException} for bad text. */

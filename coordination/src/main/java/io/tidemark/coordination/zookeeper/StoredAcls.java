@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The content of {@link ZkPaths#ACLS}, read one entry at a time. Pure.
+ * The content of {@link ZkPaths#ACLS} or of one of its chunks, read one entry at a time. Pure.
  *
  * <p>An entry is unreadable if it has an unknown value, or an unknown field that is set: that may be a condition. An unreadable
  * ALLOW grants nothing. Any other unreadable entry denies everything that its known parts leave possible. Both survive a rewrite.
@@ -64,8 +64,16 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
 
     /** The text of the node; {@code carry} is that of {@link #decode}. */
     public String encode(String carry) {
-        JsonObject node =
-                JsonParser.parseString(ZkCodec.encodeAcls(readable, carry)).getAsJsonObject();
+        return withUnreadable(ZkCodec.encodeAcls(readable, carry));
+    }
+
+    /** The same for a chunk, which no version below storage format 3 reads. */
+    public String encodeChunk(String carry) {
+        return withUnreadable(ZkJson.print(AclMessages.chunk(readable), carry));
+    }
+
+    private String withUnreadable(String readableText) {
+        JsonObject node = JsonParser.parseString(readableText).getAsJsonObject();
         for (String text : unreadable) {
             JsonElement entry = JsonParser.parseString(text);
             boolean isStrict = entry instanceof JsonObject fields && fields.remove(FROM_STRICT) != null;

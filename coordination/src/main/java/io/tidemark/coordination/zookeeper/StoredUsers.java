@@ -1,5 +1,8 @@
 package io.tidemark.coordination.zookeeper;
 
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import java.util.Collection;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
@@ -21,7 +24,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The content of {@link ZkPaths#USERS}. Immutable. A credential that this version cannot use authenticates nobody, and
+ * The content of {@link ZkPaths#USERS} or of its chunks. Immutable. A credential that this version cannot use authenticates nobody, and
  * survives changes of other users.
  */
 public final class StoredUsers {
@@ -33,6 +36,8 @@ public final class StoredUsers {
             Pattern.compile("(\"(?:salt|(?:stored|server|decoy)(?:Key|_key))\"\\s*:\\s*\")[^\"]*");
 
     private final UsersNode node;
+    /** Operators describe users one by one, and each such request needs the list. */
+    private volatile @Nullable List<User> listed;
 
     /** @param results one for each change */
     public record Changed(StoredUsers users, List<UserChange.Result> results) {}
@@ -67,6 +72,35 @@ public final class StoredUsers {
         return ZkJson.print(node, carry);
     }
 
+    /** Each user alone, by name, and the key of the {@linkplain #decoy decoys} without a name. */
+    public Map<Optional<String>, StoredUsers> split() {
+        Map<Optional<String>, StoredUsers> parts = new LinkedHashMap<>();
+        if (!node.getDecoyKey().isEmpty()) {
+            parts.put(Optional.empty(), new StoredUsers(NONE.node.toBuilder().setDecoyKey(node.getDecoyKey()).build()));
+        }
+        node.getUsersMap()
+                .forEach((name, user) ->
+                        parts.put(Optional.of(name), new StoredUsers(NONE.node.toBuilder().putUsers(name, user).build())));
+        return parts;
+    }
+
+    /** The reverse of {@link #split}. */
+    public static StoredUsers join(Collection<StoredUsers> parts) {
+        UsersNode.Builder all = NONE.node.toBuilder();
+        parts.forEach(part -> all.mergeFrom(part.node));
+        return new StoredUsers(all.build());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof StoredUsers users && node.equals(users.node);
+    }
+
+    @Override
+    public int hashCode() {
+        return node.hashCode();
+    }
+
     /** The number of users, usable or not. */
     public int size() {
         return node.getUsersCount();
@@ -74,6 +108,15 @@ public final class StoredUsers {
 
     /** The users that can authenticate, by name. */
     public List<User> list() {
+        List<User> known = listed;
+        if (known == null) {
+            known = usable();
+            listed = known;
+        }
+        return known;
+    }
+
+    private List<User> usable() {
         List<User> users = new ArrayList<>();
         for (String name : node.getUsersMap().keySet().stream().sorted().toList()) {
             Map<ScramMechanism, Integer> iterations = new TreeMap<>();
@@ -84,7 +127,7 @@ public final class StoredUsers {
                 users.add(new User(new Principal(name), iterations));
             }
         }
-        return users;
+        return List.copyOf(users);
     }
 
     /** Present only if it is usable and {@code name} is a client's principal. */

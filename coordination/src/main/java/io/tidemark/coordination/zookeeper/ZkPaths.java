@@ -28,6 +28,8 @@ import java.util.OptionalInt;
  * /producer_id_block                     last block handed out              controller
  * /acls                                  who may do what                    any broker, by version
  * /users                                 SASL credentials                   any broker, by version
+ * /acls/&lt;chunk&gt;, /users/&lt;chunk&gt;          some of them, from format 3 on     any broker, once
+ * /acls_writers/&lt;n&gt;, /users_writers/&lt;n&gt;  who writes next, ephemeral         that broker
  * </pre>
  */
 public final class ZkPaths {
@@ -124,6 +126,11 @@ public final class ZkPaths {
     /** Some of a reassignment's moves. */
     public static String reassignmentChunk(String id, int chunk) {
         return reassignment(id) + "/" + chunk;
+    }
+
+    /** Parent of the places of the brokers that wait to change a set such as {@link #ACLS}. */
+    public static String writers(String set) {
+        return set + "_writers";
     }
 
     /** The number that a child of {@link #BROKER_IDS}, or of a topic's partitions, is named by; empty for other names. */

@@ -70,7 +70,6 @@ final class AclStoreTest {
         one.alter(List.of(A), List.of());
 
         one.begin(List.of(), List.of(A));
-        assertThat(two.alter(List.of(B), List.of())).isEqualTo(ErrorCode.THROTTLED);
         assertThat(two.alter(List.of(B), List.of())).isEqualTo(ErrorCode.NONE);
 
         assertThat(one.known).containsExactly(B).isEqualTo(two.known);
@@ -104,8 +103,8 @@ final class AclStoreTest {
     }
 
     @Test
-    void shouldTakeNoMoreThanFitsANode() {
-        List<Acl> longest = IntStream.range(0, AclChange.MAX_ACLS)
+    void shouldTakeNoMoreThanFitsANodeBelowFormat3() {
+        List<Acl> longest = IntStream.range(0, 2_000)
                 .mapToObj(n -> acl("p".repeat(64), "%0249d*".formatted(n)))
                 .toList();
 

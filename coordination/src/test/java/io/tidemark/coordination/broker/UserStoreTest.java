@@ -16,7 +16,6 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
 import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
-import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
 import io.tidemark.model.UserChange.Kind;
 import io.tidemark.model.UserChange.Result;
@@ -95,14 +94,15 @@ final class UserStoreTest {
     @Test
     void shouldLoseNoConcurrentChangeAndBoundItsQueue() {
         two.store.alter(List.of(change(Kind.CREATE, "other", SHORT)), two.outcomes::add);
-        for (int i = 0; i <= UserStore.MAX_WAITING; i++) {
+        Formats.set(ensemble, 3);
+        for (int i = 0; i <= WatchedSet.MAX_WAITING; i++) {
             one.store.alter(List.of(change(Kind.CREATE, "u" + i, SHORT)), one.outcomes::add);
         }
         loops.runAll();
 
         assertThat(one.outcomes).extracting(UserStore.Outcome::error).containsOnlyOnce(ErrorCode.THROTTLED);
         assertThat(two.names())
-                .hasSize(UserStore.MAX_WAITING + 1)
+                .hasSize(WatchedSet.MAX_WAITING + 1)
                 .contains("other")
                 .isEqualTo(one.names());
     }
@@ -116,14 +116,26 @@ final class UserStoreTest {
     }
 
     @Test
-    void shouldHoldTheLargestUsersUpToTheLimit() {
-        UserChange[] all = IntStream.range(0, User.MAX_USERS)
+    void shouldHoldAThousandOfTheLargestUsersInOneNodeAndMoreFromFormat3On() {
+        UserChange[] all = IntStream.range(0, 1_000)
                 .mapToObj(i -> change(Kind.CREATE, "%064d".formatted(i), SHORT, LONG))
                 .toArray(UserChange[]::new);
 
         assertThat(one.alter(all).error()).isEqualTo(ErrorCode.NONE);
-        assertThat(one.alter(change(Kind.CREATE, "more", SHORT)).error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
-        assertThat(two.known.size()).isEqualTo(User.MAX_USERS);
+        UserStore.Outcome refused = one.alter(change(Kind.CREATE, "more", SHORT));
+        assertThat(refused.error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(refused.message()).contains("1000 users", "upgrade-format");
+        assertThat(two.known.size()).isEqualTo(1_000);
+        byte[] decoy = two.known.decoy("nobody", SCRAM_SHA_256).salt();
+
+        Formats.set(ensemble, 3);
+        one.alter(change(Kind.CREATE, "more", SHORT));
+
+        StoredUsers restarted = new Broker(3).known;
+        assertThat(restarted.list()).hasSize(1_001).isEqualTo(two.known.list());
+        assertThat(restarted.decoy("nobody", SCRAM_SHA_256).salt()).isEqualTo(decoy);
+        assertThat(ensemble.tree().contents().values())
+                .allSatisfy(text -> assertThat(StoredUsers.redact(text)).doesNotContainPattern("[A-Za-z+/][A-Za-z0-9+/]{30}"));
     }
 
     @ParameterizedTest

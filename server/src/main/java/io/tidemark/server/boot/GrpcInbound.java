@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.server.api.AclApi;
@@ -42,6 +43,7 @@ final class GrpcInbound implements Transport.Inbound {
         this.outbound = outbound;
         acls = host.security().watchAcls(host.zooKeeper().access());
         users = SaslUsers.watch(host.config(), host.runtime(), host.zooKeeper().access());
+        CapacityMeters.ofAclsAndUsers(host.runtime().registry(), host.metadata()::view, () -> host.security().policy().acls().size(), users::count);
         leader = new LocalLeader(broker.replication().deletions()::delete);
         lags = new GroupLags(host, broker, outbound.connections());
     }

@@ -32,7 +32,7 @@ final class SaslUsers {
 
     private SaslUsers(BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper) {
         randomness = runtime.randomness("sasl");
-        store = new UserStore(zooKeeper.session(), zooKeeper.loop(), randomness, current -> {
+        store = new UserStore(zooKeeper.session(), runtime.loops().open("user-store"), randomness, current -> {
             users = current;
             read.countDown();
         });
@@ -56,6 +56,10 @@ final class SaslUsers {
             }
         }
         return watched;
+    }
+
+    int count() {
+        return users.size();
     }
 
     UserApi api(Supplier<AclPolicy> policy) {

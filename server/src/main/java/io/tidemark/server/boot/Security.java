@@ -14,7 +14,6 @@ import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.grpc.ListenerGuard;
-import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.security.BrokerCredentials;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
@@ -38,7 +37,6 @@ final class Security {
     private final Optional<BrokerCredentials> credentials;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
-    private volatile int aclCount;
     private volatile IntSupplier unreadableAcls = () -> 0;
 
     Security(BrokerConfig broker, BrokerRuntime runtime, AuditSink audit) throws StartFailure {
@@ -47,7 +45,6 @@ final class Security {
         this.runtime = runtime;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
         this.credentials = readFiles(broker);
-        CapacityMeters.ofAcls(runtime.registry(), () -> aclCount);
         credentials.ifPresent(own -> {
             own.meter(runtime.registry());
             runtime.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
@@ -83,7 +80,7 @@ final class Security {
 
     /** Watches the ACLs. Waits until they are read: a refusal is final for a client, so none may come from missing ACLs. */
     AclStore watchAcls(BrokerContext.ZooKeeper zooKeeper) throws StartFailure, InterruptedException {
-        AclStore store = new AclStore(zooKeeper.session(), zooKeeper.loop(), this::adopt);
+        AclStore store = new AclStore(zooKeeper.session(), runtime.loops().open("acl-store"), this::adopt);
         unreadableAcls = store::unreadable;
         UnreadableItems.register(runtime.registry(), "acl", store::unreadable);
         store.start();
@@ -98,7 +95,6 @@ final class Security {
         // An entry that cannot be read may be the one that closes a resource.
         boolean allowsEveryone = config.allowsEveryoneIfNoAclFound() && unreadableAcls.getAsInt() == 0;
         policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), acls, allowsEveryone);
-        aclCount = acls.size();
         aclsRead.countDown();
     }
 

@@ -6,7 +6,8 @@ import io.tidemark.coordination.cluster.ClusterLimit;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.ClusterUsage;
 import io.tidemark.core.log.LogRegistry;
-import io.tidemark.model.AclChange;
+import io.tidemark.coordination.broker.AclStore;
+import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.model.PartitionState;
 import io.tidemark.server.metadata.ClusterView;
 import java.lang.ref.WeakReference;
@@ -26,7 +27,7 @@ public final class CapacityMeters {
         register(
                 registry,
                 "broker_replicas",
-                maxReplicas,
+                () -> maxReplicas,
                 () -> assigned(cluster.get(), brokerId).count());
         Gauge.builder(
                         "tidemark.replica.unopened",
@@ -37,9 +38,11 @@ public final class CapacityMeters {
                 .register(registry);
     }
 
-    /** The ACLs of the cluster, which every broker knows. */
-    public static void ofAcls(MeterRegistry registry, Supplier<Number> count) {
-        register(registry, "acls", AclChange.MAX_ACLS, count);
+    /** The ACLs and users of the cluster, which every broker knows. Their limits depend on the storage format. */
+    public static void ofAclsAndUsers(
+            MeterRegistry registry, Supplier<ClusterView> cluster, Supplier<Number> acls, Supplier<Number> users) {
+        register(registry, "acls", () -> AclStore.limit(cluster.get().format()), acls);
+        register(registry, "users", () -> UserStore.limit(cluster.get().format()), users);
     }
 
     /**
@@ -53,7 +56,7 @@ public final class CapacityMeters {
             register(
                     registry,
                     limit.name().toLowerCase(Locale.ROOT),
-                    limit.max(),
+                    limit::max,
                     () -> controller
                             .get()
                             .map(state -> usage.of(state).used(limit))
@@ -67,12 +70,12 @@ public final class CapacityMeters {
                 .filter(state -> state.isReplica(brokerId));
     }
 
-    private static void register(MeterRegistry registry, String resource, int limit, Supplier<Number> used) {
+    private static void register(MeterRegistry registry, String resource, Supplier<Number> limit, Supplier<Number> used) {
         Gauge.builder("tidemark.capacity.used", used)
                 .description("amount of a limited resource in use")
                 .tag("resource", resource)
                 .register(registry);
-        Gauge.builder("tidemark.capacity.limit", () -> limit)
+        Gauge.builder("tidemark.capacity.limit", limit)
                 .description("capacity of a limited resource")
                 .tag("resource", resource)
                 .register(registry);

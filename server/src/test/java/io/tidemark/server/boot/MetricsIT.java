@@ -59,6 +59,7 @@ final class MetricsIT {
     private void startBroker(Properties properties) throws Exception {
         properties.setProperty("broker.id", "7");
         properties.setProperty("log.dirs", dir.resolve("data").toString());
+        properties.setProperty("audit.log.dir", dir.resolve("audit").toString());
         properties.setProperty("zookeeper.connect", "127.0.0.1:" + zooKeeper.port());
         properties.setProperty("listeners", "client://127.0.0.1:0");
         properties.setProperty("peer.listeners", "peer://127.0.0.1:0");
