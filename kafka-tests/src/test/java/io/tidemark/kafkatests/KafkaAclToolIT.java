@@ -17,7 +17,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AfterAll;
@@ -51,10 +50,12 @@ final class KafkaAclToolIT {
                         "zookeeper.digest.file",
                         Files.writeString(directory.resolve("digest"), "tidemark:test-only")
                                 .toString(),
-                        "acl.enable",
-                        "true",
-                        "acl.super.users",
-                        "admin"));
+                        "authorizer.class.name",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "ssl.principal.mapping.rules",
+                        "RULE:^CN=(shop.|ann|scaler)$/$1/,DEFAULT",
+                        "super.users",
+                        "User:CN=admin"));
         Path file = directory.resolve("admin.properties");
         try (Writer writer = Files.newBufferedWriter(file)) {
             settings("admin").store(writer, null);
@@ -103,7 +104,7 @@ final class KafkaAclToolIT {
     }
 
     @Test
-    void shouldStoreTheRightsOfClientsAndExplainWhatItCannotStore() throws Exception {
+    void shouldStoreTheRightsOfClients() throws Exception {
         try (KafkaTools tools = new KafkaTools(Clients.NEWEST, cluster.bootstrap())) {
             String add = asAdmin + "--add --allow-principal User:ann --topic t ";
 
@@ -117,8 +118,9 @@ final class KafkaAclToolIT {
                     .contains("resourceType=GROUP, name=g", "principal=User:ann, host=*, operation=READ");
             assertThat(tools.run("AclCommand", asAdmin + "--list --topic t").succeeded())
                     .contains("principal=User:ann, host=*, operation=WRITE");
-            assertThat(creator.status()).isEqualTo(1);
-            assertThat(creator.out() + creator.err()).contains("use CREATE on the LITERAL topic *");
+            creator.succeeded();
+            assertThat(tools.run("AclCommand", asAdmin + "--list --cluster").succeeded())
+                    .contains("operation=CREATE", "operation=IDEMPOTENT_WRITE");
         }
     }
 
@@ -133,13 +135,15 @@ final class KafkaAclToolIT {
             Map<ConfigResource, Collection<AlterConfigOp>> change = Map.of(
                     topic, List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "1"), AlterConfigOp.OpType.SET)));
 
-            Program allButOne = tools.run(
-                    "AclCommand", add + "User:* --deny-principal User:bob --deny-host 127.0.0.1 --operation Read");
-            assertThat(allButOne.status()).isEqualTo(1);
-            assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
-                    .noneMatch(binding -> binding.pattern().name().equals("guarded"));
+            tools.run("AclCommand", add + "User:scaler --allow-host 192.0.2.0/24 --operation Alter")
+                    .succeeded();
+            assertThatThrownBy(() -> scaler.createPartitions(Map.of("guarded", NewPartitions.increaseTo(2)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
 
-            tools.run("AclCommand", add + "User:scaler --operation Alter").succeeded();
+            tools.run("AclCommand", add + "User:scaler --allow-host 127.0.0.1 --operation Alter")
+                    .succeeded();
             scaler.createPartitions(Map.of("guarded", NewPartitions.increaseTo(2)))
                     .all()
                     .get();

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Entries by principal and host. Immutable. */
 final class AclIndex {
@@ -35,6 +36,14 @@ final class AclIndex {
         collect(principal.name(), host, tables);
         collect(Acl.ANY, host, tables);
         return tables;
+    }
+
+    /** Whether an entry of the principal, or of all principals, names a host. */
+    boolean namesHost(Principal principal) {
+        return Stream.of(principal.name(), Acl.ANY)
+                .anyMatch(name -> byRange.containsKey(name)
+                        || byHost.getOrDefault(name, Map.of()).keySet().stream()
+                                .anyMatch(host -> !host.equals(Acl.ANY)));
     }
 
     private void collect(String principal, String host, List<AclTable> tables) {

@@ -80,6 +80,11 @@ public final class AclPolicy {
         return principal.isBroker() || superUsers.contains(principal);
     }
 
+    /** Whether the principal's rights may differ from host to host. */
+    public boolean dependsOnHost(Principal principal) {
+        return index.namesHost(principal);
+    }
+
     /** {@link #allowsAnything(Principal, String)} without a host. */
     public boolean allowsAnything(Principal principal) {
         return allowsAnything(principal, NO_HOST);
@@ -134,7 +139,8 @@ public final class AclPolicy {
             return Optional.empty();
         }
         return Optional.of((rights(tables, needed).denies(needed.operation()) ? "an ACL denies" : "no ACL allows")
-                + " principal " + principal + " " + needed);
+                + " principal " + principal + " " + needed
+                + (!host.isEmpty() && dependsOnHost(principal) ? " from " + host : ""));
     }
 
     /** Why a principal may not change ACLs and users. That takes ALL on the cluster or, as in Kafka, ALTER on it by a strict entry. */

@@ -45,7 +45,13 @@ public final class AclApi {
         return policy.get();
     }
 
-    /** Needs ALL on the cluster. {@code callback} is called exactly once, on any thread. */
+    /** For a change that selects among the present ACLs: needs only the right of {@link #alter}. */
+    public AclPolicy describeToAlter(Caller caller) throws NotAuthorizedException {
+        authorizeAlter(caller);
+        return policy.get();
+    }
+
+    /** Needs the right to {@linkplain AclPolicy#objectionToChangingRights change rights}. {@code callback} is called exactly once, on any thread. */
     public void alter(Caller caller, AclChange change, boolean validateOnly, Consumer<Altered> callback)
             throws NotAuthorizedException {
         authorizeAlter(caller);
@@ -102,6 +108,6 @@ public final class AclApi {
 
     /** The check of {@link #alter} alone, so that a transport reports a missing right before a malformed request. */
     public void authorizeAlter(Caller caller) throws NotAuthorizedException {
-        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALL)));
+        NotAuthorizedException.throwIfPresent(caller.refusalToChangeRights());
     }
 }

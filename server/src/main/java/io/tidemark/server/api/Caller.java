@@ -155,7 +155,7 @@ public final class Caller {
 
     /** Why it lacks the right, if it does. Like {@link #may}, it reports no refusal. */
     public Optional<String> objection(Access access) {
-        return policy == null ? Optional.empty() : policy.get().objection(principal, access);
+        return policy == null ? Optional.empty() : policy.get().objection(principal, host, access);
     }
 
     /**
@@ -169,19 +169,28 @@ public final class Caller {
     public Optional<String> refusal(Access needed) {
         return policy == null
                 ? Optional.empty()
-                : policy.get().objection(principal, needed).flatMap(why -> refuse(needed, why));
+                : policy.get().objection(principal, host, needed).flatMap(why -> refuse(needed, why));
+    }
+
+    /** Refuses a caller that may not change ACLs and users. */
+    Optional<String> refusalToChangeRights() {
+        return policy == null
+                ? Optional.empty()
+                : policy.get()
+                        .objectionToChangingRights(principal, host)
+                        .flatMap(why -> refuse(Access.toCluster(Access.Operation.ALL), why));
     }
 
     /** Refuses a caller that may do nothing at all. */
     public Optional<String> refusalWithoutAnyRight() {
-        return policy == null || policy.get().allowsAnything(principal)
+        return policy == null || policy.get().allowsAnything(principal, host)
                 ? Optional.empty()
                 : refuse("no ACL allows principal " + principal + " anything");
     }
 
     /** See {@link AclPolicy#allowsProducerId}. Like {@link #may}, it reports no refusal. */
     public boolean mayHaveProducerId() {
-        return policy == null || policy.get().allowsProducerId(principal);
+        return policy == null || policy.get().allowsProducerId(principal, host);
     }
 
     /** Refuses a caller that may not have a producer id. */

@@ -56,7 +56,8 @@ final class PatternResolver {
     /** The pattern is {@link ResolvedPattern#NONE} if there is a failure. */
     record Outcome(ResolvedPattern pattern, @Nullable Failed failure) {}
 
-    private record Key(String viewer, String regex) {}
+    /** @param host empty unless the viewer's rights depend on it */
+    private record Key(String viewer, String host, String regex) {}
 
     private record Job(Key key, Caller caller, Collection<String> topics, CompletableFuture<Outcome> result) {}
 
@@ -90,16 +91,20 @@ final class PatternResolver {
                         .toList()));
     }
 
-    /** A caller to which no ACLs apply has none to judge another principal by. That member's own heartbeat then brings its topics. */
+    /**
+     * A caller to which no ACLs apply has none to judge another principal by, and a pattern does not say at which host its viewer is. Where
+     * either matters, that member's own heartbeat brings its topics.
+     */
     private static Optional<Caller> viewerOf(ResolvedPattern pattern, Caller caller) {
         String viewer = Objects.requireNonNull(pattern.viewer());
         if (viewer.isEmpty()) {
             return Optional.of(Caller.ANONYMOUS);
         }
-        return caller.isRestricted()
-                ? Optional.of(
-                        Caller.of(new Principal(viewer), () -> Objects.requireNonNull(caller.policy()), why -> {}))
-                : Optional.empty();
+        AclPolicy policy = caller.policy();
+        Principal principal = new Principal(viewer);
+        return policy == null || policy.dependsOnHost(principal)
+                ? Optional.empty()
+                : Optional.of(Caller.of(principal, () -> Objects.requireNonNull(caller.policy()), why -> {}));
     }
 
     /** {@code callback} runs exactly once, within {@link #MAX_WAIT}. */
@@ -131,7 +136,8 @@ final class PatternResolver {
             cachedPolicy = policy;
             cachedBytes = 0;
         }
-        Key key = new Key(viewer(caller), regex);
+        boolean dependsOnHost = caller.isRestricted() && policy != null && policy.dependsOnHost(caller.principal());
+        Key key = new Key(viewer(caller), dependsOnHost ? caller.host() : "", regex);
         Job known = cache.get(key);
         if (known != null) {
             return known.result();

@@ -49,7 +49,7 @@ public final class UserApi {
     }
 
     /**
-     * Needs ALL on the cluster, as a change of ACLs does: whoever sets a password gains that principal's rights. Only a super user
+     * Needs the same right as a change of ACLs: whoever sets a password gains that principal's rights. Only a super user
      * may change a super user, whose access no ACL could revoke. {@code callback} is called exactly once, on any thread.
      */
     public void alter(
@@ -120,6 +120,6 @@ public final class UserApi {
 
     /** The first check of {@link #alter} alone, so that a transport reports a missing right before a malformed request. */
     public void authorizeAlter(Caller caller) throws NotAuthorizedException {
-        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALL)));
+        NotAuthorizedException.throwIfPresent(caller.refusalToChangeRights());
     }
 }

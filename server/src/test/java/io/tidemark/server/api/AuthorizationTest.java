@@ -306,6 +306,7 @@ final class AuthorizationTest {
     private Call securityCall(String operation) {
         return switch (operation) {
             case "AclApi.describe" -> () -> api.acls().describe(caller);
+            case "AclApi.describeToAlter" -> () -> api.acls().describeToAlter(caller);
             case "AclApi.alter" -> () -> api.acls().alter(caller, NO_CHANGE, false, altered -> {});
             case "AclApi.authorizeAlter" -> () -> api.acls().authorizeAlter(caller);
             case "UserApi.describe" -> () -> api.users().describe(caller);

@@ -333,6 +333,27 @@ final class GroupApiTest {
         assertThat(submitted.get(1)).as("a steady heartbeat").isEqualTo(heartbeat(1, null, stored));
     }
 
+    // Fails if: a result is shared between hosts, or another member's pattern is resolved as if it had no host
+    @Test
+    void shouldResolveAPatternWithTheRightsOfItsMembersHost() {
+        policy = new AclPolicy(
+                true,
+                List.of(),
+                List.of(
+                        new Acl(Acl.Permission.ALLOW, "*", Access.toGroup(READ, "g")),
+                        new Acl(Acl.Permission.ALLOW, "*", Access.toTopic(DESCRIBE, "*")),
+                        new Acl(Acl.Permission.DENY, "*", Access.toTopic(DESCRIBE, "secret"), false, "10.0.0.0/8")));
+        ofGroup = List.of(new ResolvedPattern(".*", sorted("open"), "bob"));
+
+        caller = caller.from("192.0.2.1");
+        assertThat(patternSubmittedFor(subscribe(".*")).topics()).containsExactly("open", "secret");
+        caller = caller.from("10.0.0.1");
+        assertThat(patternSubmittedFor(subscribe(".*")).topics()).containsExactly("open");
+
+        assertThat(submitted)
+                .allMatch(each -> ((ConsumerHeartbeat) each).groupPatterns().isEmpty());
+    }
+
     @Test
     void shouldMatchThePatternOfAnotherUserInItsTurnWhileTheQueueIsFull() {
         allow(Access.toGroup(READ, "g"));

@@ -1,23 +1,33 @@
 package io.tidemark.server.security;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.certificates.TestAuthority;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.coordination.zookeeper.CuratorZkSession;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeper;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeperConfig;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkResult;
+import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.coordination.zookeeper.inspect.ZkInspector;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
+import io.tidemark.core.metrics.LoopMetrics;
+import io.tidemark.core.runtime.SystemEventLoops;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TlsFiles;
+import io.tidemark.runtime.SystemClock;
 import io.tidemark.server.boot.Broker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Two whole brokers in this process, with mutual TLS and ACLs; {@code admin} is a super user. */
 final class SecuredBrokers implements AutoCloseable {
@@ -41,11 +53,15 @@ final class SecuredBrokers implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     SecuredBrokers(Path directory) throws Exception {
+        this(directory, Map.of("acl.enable", "true", "acl.super.users", "admin"));
+    }
+
+    SecuredBrokers(Path directory, Map<String, String> settings) throws Exception {
         authority = TestAuthority.in(directory);
         zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zk"), 0), () -> {});
         digest = Files.writeString(directory.resolve("digest"), "tidemark:sesame");
         for (int id = 1; id <= 2; id++) {
-            start(id, Map.of("acl.enable", "true", "acl.super.users", "admin"));
+            start(id, settings);
         }
         admin = admin(clients(1), as("admin"));
     }
@@ -87,6 +103,28 @@ final class SecuredBrokers implements AutoCloseable {
                                             .content(),
                                     ZkStat.NONE))
                     .orThrow();
+        }
+    }
+
+    /** Replaces a node's content, as an operator could in ZooKeeper's shell. */
+    void overwrite(String path, String data) throws Exception {
+        try (SystemEventLoops loops = new SystemEventLoops(
+                new SystemClock(), (runner, failure) -> {}, new LoopMetrics(new SimpleMeterRegistry()))) {
+            CuratorZkSession session = CuratorZkSession.open(
+                    ZkSettings.of(connect(), Duration.ofSeconds(20), Optional.of(digest)), loops.open("zookeeper"));
+            CompletableFuture<Boolean> written = new CompletableFuture<>();
+            session.onState(state -> {
+                if (state == ZkSession.State.CONNECTED) {
+                    session.set(
+                            path,
+                            data,
+                            ZkSession.ANY_VERSION,
+                            result -> written.complete(result.kind() == ZkResult.Kind.OK));
+                }
+            });
+            assertThat(written.get(20, TimeUnit.SECONDS)).isTrue();
+            session.close();
+            assertThat(session.awaitClosed(Duration.ofSeconds(20))).isTrue();
         }
     }
 

@@ -13,16 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between ACLs and Kafka's bindings, which have the fields of a {@link Creation}. A binding without an exact counterpart is
- * refused, never widened, and one that allows becomes a strict entry. Pure.
+ * Translates between ACLs and Kafka's bindings, which have the fields of a {@link Creation}. A binding becomes a strict entry, which
+ * keeps its meaning and is listed as it was written. Pure.
  */
 final class AclBindings {
     // Kafka's ids. Those of UNKNOWN and ANY are the same in all four enums.
     private static final int ANY = 1;
-    private static final int TOPIC = 2;
-    private static final int GROUP = 3;
-    private static final int CLUSTER = 4;
-    private static final int TRANSACTIONAL_ID = 5;
     private static final int MATCH = 2;
     private static final int LITERAL = 3;
     private static final int PREFIXED = 4;
@@ -52,43 +48,36 @@ final class AclBindings {
             "TWO_PHASE_COMMIT");
 
     private static final String CLUSTER_NAME = "kafka-cluster";
-    private static final String USER = "User:";
-    private static final String ANY_HOST = "*";
 
     private AclBindings() {}
 
     static Creation toBinding(Acl acl) {
         boolean isCluster = acl.access().type() == ResourceType.CLUSTER;
         String name = isCluster ? CLUSTER_NAME : acl.access().name();
-        boolean isPrefix = name.length() > 1 && name.endsWith(Acl.ANY);
+        boolean isPrefix = acl.isPrefix() && name.length() > 1;
         return new Creation(
                 RESOURCES.indexOf(acl.access().type().name()),
                 isPrefix ? name.substring(0, name.length() - 1) : name,
                 isPrefix ? PREFIXED : LITERAL,
-                USER + acl.principal(),
-                ANY_HOST,
+                acl.principalType() + ":" + acl.principal(),
+                acl.host(),
                 OPERATION_NAMES.indexOf(acl.access().operation().name()),
                 PERMISSIONS.indexOf(acl.permission().name()));
     }
 
     static Acl toAcl(Creation binding) {
         Access access = access(binding);
-        if (!binding.principal().startsWith(USER)) {
+        String[] principal = binding.principal().split(":", 2);
+        if (principal.length < 2) {
             throw invalid("a principal is User:NAME or User:*");
         }
-        if (!binding.host().equals(ANY_HOST)) {
-            throw invalid("an ACL applies to all hosts, so the host must be *");
-        }
-        String permission = name(PERMISSIONS, binding.permissionType());
-        if (binding.permissionType() <= ANY || permission.equals("UNKNOWN")) {
-            throw invalid("the permission must be ALLOW or DENY");
-        }
+        Acl.Permission permission = Acl.Permission.valueOf(
+                definite(PERMISSIONS, binding.permissionType(), "the permission must be ALLOW or DENY"));
+        boolean literal = binding.resourcePatternType() == LITERAL
+                && access.name().length() > 1
+                && access.name().endsWith(Acl.ANY);
         try {
-            return new Acl(
-                    Acl.Permission.valueOf(permission),
-                    binding.principal().substring(USER.length()),
-                    access,
-                    allows(binding));
+            return new Acl(permission, principal[1], access, true, binding.host(), literal, principal[0]);
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }
@@ -98,62 +87,38 @@ final class AclBindings {
         return binding.permissionType() == ALLOW;
     }
 
-    /**
-     * Whether it allows IDEMPOTENT_WRITE on the cluster, which WRITE on any topic includes. {@code kafka-acls --producer --idempotent} sends it first, and grants nothing if it is refused.
-     */
-    static boolean isRedundant(Creation binding) {
-        return allows(binding)
-                && binding.resourceType() == CLUSTER
-                && binding.resourceName().equals(CLUSTER_NAME)
-                && name(OPERATION_NAMES, binding.operation()).equals("IDEMPOTENT_WRITE");
-    }
-
     private static Access access(Creation binding) {
         String name = binding.resourceName();
         int pattern = binding.resourcePatternType();
-        if (!List.of(TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID).contains(binding.resourceType())) {
-            throw invalid(
-                    "ACLs on " + name(RESOURCES, binding.resourceType())
-                            + " resources are not supported: rights on topics, groups, transactional ids and the cluster are all that a client needs");
-        }
-        Operation operation = operation(binding.operation());
-        if (binding.resourceType() == CLUSTER) {
+        ResourceType type = ResourceType.valueOf(
+                definite(RESOURCES, binding.resourceType(), "the resource type must be neither ANY nor unknown"));
+        Operation operation = Operation.valueOf(
+                definite(OPERATION_NAMES, binding.operation(), "the operation must be neither ANY nor unknown"));
+        if (type == ResourceType.CLUSTER) {
             if (pattern != LITERAL || !name.equals(CLUSTER_NAME)) {
                 throw invalid("the cluster resource is the LITERAL name " + CLUSTER_NAME);
-            }
-            if (operation == Operation.CREATE) {
-                throw invalid("CREATE on the cluster is not supported; use CREATE on the LITERAL topic *");
             }
             return Access.toCluster(operation);
         }
         if (pattern != LITERAL && pattern != PREFIXED) {
             throw invalid("the pattern type must be LITERAL or PREFIXED");
         }
-        // Tidemark would read a trailing * as a prefix, and an empty prefix as all names.
-        String ours = pattern == PREFIXED ? name + Acl.ANY : name;
-        if (binding.resourceType() != TOPIC) {
-            boolean isGroup = binding.resourceType() == GROUP;
-            if (name.isEmpty() || (pattern == LITERAL && name.length() > 1 && name.endsWith(Acl.ANY))) {
-                throw invalid("expected " + (isGroup ? "a group's name" : "a transactional id")
-                        + " that does not end in *, a prefix, or the LITERAL name * for all "
-                        + (isGroup ? "groups" : "ids"));
-            }
-            return isGroup ? Access.toGroup(operation, ours) : Access.toTransactionalId(operation, ours);
+        if (name.isEmpty()) {
+            throw invalid("the resource's name is empty; the LITERAL name * stands for all");
         }
-        if (name.isEmpty() || (name.contains(Acl.ANY) && !(pattern == LITERAL && name.equals(Acl.ANY)))) {
-            throw invalid("expected a topic's name, a prefix without *, or the LITERAL name * for all topics");
-        }
-        return Access.toTopic(operation, ours);
+        return new Access(operation, type, pattern == PREFIXED ? name + Acl.ANY : name);
     }
 
-    private static Operation operation(int id) {
-        String name = name(OPERATION_NAMES, id);
-        String advice =
-                name.equals("IDEMPOTENT_WRITE") ? "; WRITE on a topic is all that an idempotent producer needs" : "";
-        return Stream.of(Operation.values())
-                .filter(operation -> operation.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> invalid("the operation " + name + " is not supported" + advice));
+    private static String definite(List<String> names, int id, String otherwise) {
+        if (id <= ANY || id >= names.size()) {
+            throw invalid(otherwise);
+        }
+        return names.get(id);
+    }
+
+    /** The name that every binding has that the filter matches; null if they may differ. */
+    static @Nullable String exactName(Filter filter) {
+        return filter.patternTypeFilter() == MATCH ? null : filter.resourceNameFilter();
     }
 
     /** Kafka's rules for a filter; refuses one with an unknown id. */

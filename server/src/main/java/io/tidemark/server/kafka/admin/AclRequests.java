@@ -11,8 +11,6 @@ import io.tidemark.kafka.wire.messages.DeleteAclsMessages.Filter;
 import io.tidemark.kafka.wire.messages.DeleteAclsMessages.FilterResult;
 import io.tidemark.kafka.wire.messages.DeleteAclsMessages.MatchingAcl;
 import io.tidemark.kafka.wire.messages.DescribeAclsMessages;
-import io.tidemark.model.Access;
-import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Access.ResourceType;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
@@ -35,16 +33,18 @@ import java.util.function.Predicate;
  * with a denial that cannot be stored. kafka-acls sends all entries of a resource in one request.
  */
 final class AclRequests {
-    /** Each filter is compared with every ACL and may list them all, so this bounds the work and the response. */
-    static final int MAX_COMPARISONS = 200_000;
-
     private AclRequests() {}
 
     static CompletableFuture<DescribeAclsMessages.Response> describe(
             DescribeAclsMessages.Request request, AdminJob job) {
         try {
             List<Creation> bindings =
-                    present(job).stream().map(AclBindings::toBinding).toList();
+                    enforced(job.ask(
+                                    ResourceType.CLUSTER,
+                                    (api, caller) -> api.acls().describe(caller)))
+                            .stream()
+                            .map(AclBindings::toBinding)
+                            .toList();
             Predicate<Creation> matcher = AclBindings.matcher(new Filter(
                     request.resourceTypeFilter(),
                     request.resourceNameFilter(),
@@ -71,8 +71,7 @@ final class AclRequests {
         return change(
                         request.creations(),
                         job,
-                        (creation, present) ->
-                                AclBindings.isRedundant(creation) ? List.of() : List.of(toAcl(creation, refusedDenial)),
+                        present -> creation -> List.of(toAcl(creation, refusedDenial)),
                         acls -> new AclChange(acls, List.of()),
                         (acls, effect) -> new CreationResult(KafkaError.NONE, null),
                         refusal -> new CreationResult(refusal.error(), refusal.getMessage()))
@@ -107,8 +106,7 @@ final class AclRequests {
         return change(
                         request.filters(),
                         job,
-                        (filter, present) ->
-                                matching(filter, present, request.filters().size()),
+                        present -> new AclSearch(present)::matching,
                         acls -> new AclChange(List.of(), acls),
                         (acls, deleted) -> new FilterResult(
                                 KafkaError.NONE,
@@ -122,25 +120,24 @@ final class AclRequests {
     }
 
     /**
-     * @param select the ACLs that one part of the request stands for, given the present ones
+     * @param select given the present ACLs, finds those that one part of the request stands for
      * @param succeeded given a part's ACLs and all that the write deleted
      */
     private static <T, V> CompletableFuture<List<V>> change(
             List<T> parts,
             AdminJob job,
-            BiFunction<T, List<Acl>, List<Acl>> select,
+            Function<List<Acl>, Function<T, List<Acl>>> select,
             Function<List<Acl>, AclChange> toChange,
             BiFunction<List<Acl>, Set<Acl>, V> succeeded,
             Function<Refusal, V> failed) {
         List<CompletableFuture<List<Acl>>> selections;
         Set<Acl> selected = new LinkedHashSet<>();
         try {
-            job.require(Access.toCluster(Operation.ALL));
-            // ALL on the cluster includes DESCRIBE, and any denial on the cluster denies ALL.
-            List<Acl> present = present(job);
+            Function<T, List<Acl>> selector = select.apply(enforced(
+                    job.ask(ResourceType.CLUSTER, (api, caller) -> api.acls().describeToAlter(caller))));
             selections = parts.stream()
                     .map(part -> completedFuture(part).thenApply(each -> {
-                        List<Acl> acls = select.apply(each, present);
+                        List<Acl> acls = selector.apply(each);
                         selected.addAll(acls);
                         return acls;
                     }))
@@ -189,28 +186,13 @@ final class AclRequests {
                 }));
     }
 
-    private static List<Acl> present(AdminJob job) {
-        AclPolicy policy =
-                job.ask(ResourceType.CLUSTER, (api, caller) -> api.acls().describe(caller));
+    private static List<Acl> enforced(AclPolicy policy) {
         if (!policy.isEnforced()) {
             throw new Refusal(
                     KafkaError.SECURITY_DISABLED,
                     "ACLs are not enforced: acl.enable is false. Use \"tidemark acl\" to prepare them");
         }
         return policy.acls();
-    }
-
-    private static List<Acl> matching(Filter filter, List<Acl> present, int filters) {
-        if ((long) filters * present.size() > MAX_COMPARISONS) {
-            throw new Refusal(
-                    KafkaError.POLICY_VIOLATION,
-                    "with " + present.size() + " ACLs, a request may have " + MAX_COMPARISONS / present.size()
-                            + " filters");
-        }
-        Predicate<Creation> matcher = AclBindings.matcher(filter);
-        return present.stream()
-                .filter(acl -> matcher.test(AclBindings.toBinding(acl)))
-                .toList();
     }
 
     private static DescribeAclsMessages.Resource resource(List<Creation> bindings) {

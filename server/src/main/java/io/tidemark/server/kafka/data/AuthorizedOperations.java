@@ -48,7 +48,7 @@ public final class AuthorizedOperations {
                 | bits(caller, Access.toTopic(Operation.CREATE, Acl.ANY), CREATE)
                 | bits(caller, Access.toCluster(Operation.ALTER), ALTER)
                 | bits(caller, Access.toCluster(Operation.ALTER_CONFIGS), ALTER_CONFIGS)
-                | bits(caller, Access.toCluster(Operation.ALL), CLUSTER_ACTION);
+                | bits(caller, Access.toCluster(Operation.CLUSTER_ACTION), CLUSTER_ACTION);
     }
 
     private static int bits(Caller caller, Access needed, int bits) {

@@ -11,6 +11,7 @@ import io.tidemark.kafka.wire.messages.DescribeAclsMessages;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -29,6 +30,13 @@ final class AclRequestsTest {
     @ParameterizedTest
     @CsvSource({
         "2, orders,        3, User:ann, *, 3, 3, ALLOW ann READ on topic orders (strict)",
+        "2, orders*,       3, User:ann, *, 3, 3, ALLOW ann READ on topic orders* (literal) (strict)",
+        "2, a,             3, 'User:CN=ann,O=b', 10.0.0.1, 3, 2, 'DENY CN=ann,O=b READ on topic a from 10.0.0.1'",
+        "2, a,             3, User:urn:a, 2001:db8::/32, 11, 2, DENY urn:a ALTER_CONFIGS on topic a from 2001:db8::/32 (strict)",
+        "2, a,             3, Group:temps, *, 3, 2, DENY Group:temps READ on topic a (strict)",
+        "7, User:bob,      3, User:ann, *, 13, 3, ALLOW ann CREATE_TOKENS on user User:bob (strict)",
+        "4, kafka-cluster, 3, User:ann, *, 12, 3, ALLOW ann IDEMPOTENT_WRITE on cluster (strict)",
+        "4, kafka-cluster, 3, User:broker-1, *, 9, 3, ALLOW broker-1 CLUSTER_ACTION on cluster (strict)",
         "2, orders,        4, User:*,   *, 4, 2, DENY * WRITE on topic orders*",
         "2, *,             3, User:ann, *, 2, 3, ALLOW ann ALL on topic * (strict)",
         "3, a*b c,         3, User:ann, *, 3, 3, ALLOW ann READ on group a*b c (strict)",
@@ -45,8 +53,8 @@ final class AclRequestsTest {
         assertThat(create(binding)).containsExactly(new CreateAclsMessages.CreationResult(KafkaError.NONE, null));
 
         assertThat(rig.acls).extracting(Acl::toString).containsExactly(row.getString(7));
-        var entry =
-                new DescribeAclsMessages.Acl(binding.principal(), "*", binding.operation(), binding.permissionType());
+        var entry = new DescribeAclsMessages.Acl(
+                binding.principal(), binding.host(), binding.operation(), binding.permissionType());
         assertThat(describe(ANY).resources())
                 .containsExactly(new DescribeAclsMessages.Resource(
                         binding.resourceType(), binding.resourceName(), binding.resourcePatternType(), List.of(entry)));
@@ -54,21 +62,17 @@ final class AclRequestsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2, a*,            3, User:ann,      *,   3,  3, prefix without *",
-        "2, *,             4, User:ann,      *,   3,  3, prefix without *",
-        "2, '',            4, User:ann,      *,   3,  3, prefix without *",
+        "2, '',            4, User:ann,      *,   3,  3, name is empty",
         "2, a,             2, User:ann,      *,   3,  3, LITERAL or PREFIXED",
-        "2, a,             3, Group:ann,     *,   3,  3, User:NAME",
-        "2, a,             3, User:ann,      ::1, 3,  3, host must be *",
-        "2, a,             3, User:ann,      *,   1,  3, ANY is not supported",
-        "3, a*,            3, User:ann,      *,   3,  3, does not end in *",
-        "3, '',            4, User:ann,      *,   3,  3, a group's name",
-        "5, a*,            3, User:ann,      *,   4,  3, does not end in *",
-        "6, a,             3, User:ann,      *,   8,  3, DELEGATION_TOKEN resources",
-        "4, kafka,         4, User:ann,      *,   7,  3, kafka-cluster",
-        "4, kafka-cluster, 3, User:ann,      *,   5,  3, use CREATE on the LITERAL topic *",
+        "2, a,             3, ann,           *,   3,  3, User:NAME",
+        "2, a,             3, User:,         *,   3,  3, a principal is",
+        "2, a,             3, User:ann,      '',  3,  3, a host has",
+        "2, a,             3, User:ann,      *,   1,  3, the operation must",
+        "2, a,             3, User:ann,      *,   16, 3, the operation must",
+        "8, a,             3, User:ann,      *,   8,  3, the resource type must",
+        "4, kafka,         4, User:ann,      *,   7,  3, kafka-cluster"
     })
-    void shouldRefuseABindingWithoutExactCounterpartAndStoreTheOthers(ArgumentsAccessor row) {
+    void shouldRefuseABindingThatIsMalformedAndStoreTheOthers(ArgumentsAccessor row) {
         var results = create(binding(row), new Creation(2, "good", 3, "User:bob", "*", 3, 3));
 
         assertThat(results)
@@ -80,9 +84,8 @@ final class AclRequestsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2, a,  3, User:bob,    ::1, 3,  2, host must be *",
-        "2, a,  3, Group:temps, *,   3,  2, User:NAME",
-        "3, a*, 3, User:bob,    *,   3,  2, does not end in *",
+        "2, a,  3, User:bob, 10.0.0.0/33, 3, 2, a range of hosts",
+        "2, a,  3, User:broker-1, *, 3,  2, brokers",
         "2, a,  3, User:bob,    *,   3,  1, ALLOW or DENY",
         "2, a,  3, User:bob,    *,   3,  9, ALLOW or DENY"
     })
@@ -101,12 +104,36 @@ final class AclRequestsTest {
         assertThat(rig.acls).extracting(Acl::toString).containsExactly("DENY eve READ on topic a");
     }
 
-    // Fails if: kafka-acls --producer --idempotent ends at its first request, and grants nothing
-    @Test
-    void shouldAcceptAnAllowedIdempotentWriteAndStoreNothing() {
-        var results = create(new Creation(4, "kafka-cluster", 3, "User:ann", "*", 12, 3));
+    @ParameterizedTest
+    @CsvSource({"true, NONE", "false, CLUSTER_AUTHORIZATION_FAILED"})
+    void shouldLetKafkasAlterOnTheClusterChangeAclsButNotTheOneThatAnEarlierReleaseStored(
+            boolean strict, KafkaError expected) {
+        rig.restrictTo();
+        rig.acls.add(new Acl(Acl.Permission.ALLOW, "eve", Access.toCluster(Operation.ALTER), strict));
+        rig.acls.add(new Acl(Acl.Permission.DENY, "eve", Access.toCluster(Operation.DESCRIBE)));
 
-        assertThat(results).containsExactly(new CreateAclsMessages.CreationResult(KafkaError.NONE, null));
+        assertThat(create(new Creation(2, "a", 3, "User:ann", "*", 3, 3)).get(0).errorCode())
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void shouldCreateListAndDeleteAsManyAclsAsAClusterHoldsEachByItsOwnFilter() {
+        List<Creation> bindings = IntStream.range(0, AclChange.MAX_ACLS)
+                .mapToObj(i -> new Creation(2, "t" + i % 200, 3, "User:u" + i / 200, "*", 3, 3))
+                .toList();
+        List<Filter> filters = bindings.stream()
+                .map(each -> new Filter(2, each.resourceName(), 3, each.principal(), "*", 3, 3))
+                .toList();
+
+        assertThat(create(bindings.toArray(Creation[]::new))).allMatch(result -> result.errorCode() == KafkaError.NONE);
+        assertThat(describe(ANY).resources().stream()
+                        .mapToInt(each -> each.acls().size())
+                        .sum())
+                .isEqualTo(bindings.size());
+        assertThat(rig.ask(DeleteAclsMessages.API, new DeleteAclsMessages.Request(filters))
+                        .filterResults())
+                .hasSameSizeAs(filters)
+                .allMatch(result -> result.matchingAcls().size() == 1);
         assertThat(rig.acls).isEmpty();
     }
 
@@ -157,15 +184,16 @@ final class AclRequestsTest {
         assertThat(rig.sent).hasSize(1);
     }
 
-    @Test
-    void shouldRefuseTooManyFilters() {
+    @ParameterizedTest
+    @CsvSource({"3, " + AclSearch.MAX_MATCHES, "4, " + AclSearch.MAX_COMPARISONS})
+    void shouldRefuseTheFiltersBeyondTheBounds(int operation, int bound) {
         allowReading(IntStream.range(0, 1_000).mapToObj(i -> "t" + i).toArray(String[]::new));
-        var request = new DeleteAclsMessages.Request(Collections.nCopies(AclRequests.MAX_COMPARISONS / 1_000 + 1, ANY));
+        var request = new DeleteAclsMessages.Request(
+                Collections.nCopies(bound / 1_000 + 1, new Filter(1, null, 1, null, null, operation, 1)));
 
         assertThat(rig.ask(DeleteAclsMessages.API, request).filterResults())
                 .extracting(DeleteAclsMessages.FilterResult::errorCode)
-                .containsOnly(KafkaError.POLICY_VIOLATION);
-        assertThat(rig.acls).hasSize(1_000);
+                .endsWith(KafkaError.NONE, KafkaError.POLICY_VIOLATION);
     }
 
     @Test
