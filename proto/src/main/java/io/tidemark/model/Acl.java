@@ -80,6 +80,15 @@ public record Acl(
         this(permission, principal, access, access.isStrictOnly());
     }
 
+    /** An entry of a user, which is strict only if {@link Access#isStrictOnly}. Even then, one that could never apply is refused. */
+    public static Acl applicable(Permission permission, String principal, Access access, String host) {
+        Acl acl = new Acl(permission, principal, access, access.isStrictOnly(), host);
+        flaw(principal, access, host).ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
+        return acl;
+    }
+
     private static void checkName(Access access, boolean literal) {
         String name = access.name();
         if (access.type() == ResourceType.CLUSTER) {
@@ -101,6 +110,14 @@ public record Acl(
         if (literal || !principalType.equals(USER)) {
             return Optional.of("only a strict ACL can have a literal * or a principal that is not a User");
         }
+        return flaw(principal, access, host)
+                .or(() -> access.isStrictOnly()
+                        ? Optional.of("an ACL of " + access + " is always strict")
+                        : Optional.empty());
+    }
+
+    /** Why an entry of these parts would not do what it seems to, if that is so. */
+    private static Optional<String> flaw(String principal, Access access, String host) {
         if (!principal.equals(ANY) && principal.endsWith(ANY)) {
             return Optional.of("a principal is a whole name or * alone, not a prefix");
         }
@@ -114,9 +131,6 @@ public record Acl(
         if (access.type() == ResourceType.TOPIC
                 && !TOPICS.matcher(access.name()).matches()) {
             return Optional.of("expected a topic's name, a prefix followed by *, or * alone");
-        }
-        if (access.isStrictOnly()) {
-            return Optional.of("an ACL of " + access + " is always strict");
         }
         List<Operation> operations = access.type().operations();
         return operations.contains(access.operation())

@@ -214,6 +214,15 @@ final class SecuredClusterIT {
         assertThat(as(root, "acl create -o name" + onGroups)).contains("ALLOW app READ on group billing*");
         assertThat(as(root, "acl create -o name --principal app --operation write --transactional-id pay*"))
                 .contains("ALLOW app WRITE on transactional id pay*");
+        String fromHere = " --deny --host 127.0.0.0/8" + right;
+        assertThat(as(root, "acl create -o name" + fromHere))
+                .contains("DENY app WRITE on topic orders from 127.0.0.0/8");
+        await().atMost(SESSION).untilAsserted(() -> assertThat(as(app, produce)).startsWith("1 "));
+        await().untilAsserted(() ->
+                assertThat(as(root, "acl test --host 127.0.0.1" + right)).startsWith("2 denied"));
+        assertThat(as(root, "acl test --host ::1" + right)).isEqualTo("0 allowed");
+        assertThat(as(root, "acl create --host app.example.net" + right)).contains("a host is");
+        assertThat(as(root, "acl delete --yes" + fromHere)).startsWith("0 ");
         assertThat(as(root, "acl delete" + right)).startsWith("4 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("0 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("2 ");

@@ -5,11 +5,13 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.Principal;
+import io.tidemark.model.internal.Hosts;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,7 +21,8 @@ final class AccessOptions {
             names = "--principal",
             required = true,
             paramLabel = "NAME",
-            description = "certificate common name; in an ACL, * matches any principal")
+            description =
+                    "name of a certificate, user or token, with or without User:; in an ACL, * matches any principal")
     private String principal = "";
 
     @Option(
@@ -28,7 +31,7 @@ final class AccessOptions {
             split = ",",
             paramLabel = "OP",
             description =
-                    "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for transactional ids write; for the cluster alter; for settings describe_configs, alter_configs")
+                    "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for transactional ids write; for the cluster alter, create, idempotent_write; for settings describe_configs, alter_configs")
     private List<String> operations = new ArrayList<>();
 
     @Option(
@@ -49,15 +52,51 @@ final class AccessOptions {
             description = "transactional id; in an ACL, a trailing * makes it a prefix; no default")
     private @Nullable String transactionalId;
 
+    @Option(
+            names = "--delegation-token",
+            paramLabel = "ID",
+            description = "Kafka's resource, which no call is about; no default")
+    private @Nullable String token;
+
+    @Option(
+            names = "--user-principal",
+            paramLabel = "NAME",
+            description = "Kafka's resource, which no call is about; no default")
+    private @Nullable String user;
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description = "the client's IP address; in an ACL also a range such as 10.0.0.0/8; default: any")
+    private String host = Acl.ANY;
+
     @Option(names = "--cluster", description = "use the cluster as the resource; no default")
     private boolean cluster;
 
     Principal principal() {
-        return checked(() -> new Principal(principal));
+        return checked(() -> new Principal(name(principal)));
+    }
+
+    /** Without the type that Kafka's tools put before it. */
+    static String name(String principal) {
+        String type = Acl.USER + ":";
+        return principal.startsWith(type) ? principal.substring(type.length()) : principal;
+    }
+
+    /** Of the client to test; empty if none is given. */
+    String address() {
+        return host.equals(Acl.ANY)
+                ? ""
+                : Hosts.address(host)
+                        .orElseThrow(() -> new CommandFailure(ExitCode.USAGE, "--host must be an IP address"));
     }
 
     List<Access> accesses() {
-        if (Collections.frequency(List.of(topic != null, group != null, transactionalId != null, cluster), true) != 1) {
+        if (Stream.of(topic, group, transactionalId, token, user)
+                                .filter(Objects::nonNull)
+                                .count()
+                        + (cluster ? 1 : 0)
+                != 1) {
             throw new CommandFailure(
                     ExitCode.USAGE, "give exactly one of --topic, --group, --transactional-id and --cluster");
         }
@@ -70,7 +109,15 @@ final class AccessOptions {
 
     List<Acl> acls(Acl.Permission permission) {
         return checked(() -> accesses().stream()
-                .map(access -> new Acl(permission, principal, access))
+                .map(access -> Acl.applicable(
+                        permission, name(principal), access, Hosts.address(host).orElse(host)))
+                .toList());
+    }
+
+    /** As Kafka's tools would store them: the host stays as it is written, and an entry may be one that never applies. */
+    List<Acl> strictAcls(Acl.Permission permission, boolean literal, String principalType) {
+        return checked(() -> accesses().stream()
+                .map(access -> new Acl(permission, name(principal), access, true, host, literal, principalType))
                 .toList());
     }
 
@@ -80,6 +127,12 @@ final class AccessOptions {
         }
         if (transactionalId != null) {
             return Access.toTransactionalId(operation, transactionalId);
+        }
+        if (token != null) {
+            return new Access(operation, Access.ResourceType.DELEGATION_TOKEN, token);
+        }
+        if (user != null) {
+            return new Access(operation, Access.ResourceType.USER, user);
         }
         return group == null ? Access.toCluster(operation) : Access.toGroup(operation, group);
     }

@@ -32,9 +32,10 @@ import picocli.CommandLine.Option;
 public final class AclCommand {
     private static final Listing<Acl> LISTING = Listing.<Acl>of(AclCommand::json, Acl::toString)
             .text("PERMISSION", acl -> acl.permission().name())
-            .text("PRINCIPAL", Acl::principal)
+            .text("PRINCIPAL", Acl::principalInWords)
             .text("OPERATION", acl -> acl.access().operation() + (acl.strict() ? " (strict)" : ""))
-            .text("RESOURCE", acl -> acl.access().resource());
+            .text("RESOURCE", Acl::resourceInWords)
+            .text("HOST", Acl::host);
 
     private AclCommand() {}
 
@@ -59,8 +60,10 @@ public final class AclCommand {
         @Override
         public Integer call() {
             List<Acl> acls = policy(cluster, output.output()).acls().stream()
-                    .filter(acl ->
-                            principal == null || List.of(principal, Acl.ANY).contains(acl.principal()))
+                    .filter(acl -> principal == null
+                            || (acl.principalType().equals(Acl.USER)
+                                    && List.of(AccessOptions.name(principal), Acl.ANY)
+                                            .contains(acl.principal())))
                     .toList();
             output.output().list(LISTING, acls);
             return ExitCode.OK;
@@ -84,8 +87,27 @@ public final class AclCommand {
         @Option(names = "--deny", description = "select deny ACLs, which override allow ACLs; default: allow ACLs")
         private boolean deny;
 
+        @Option(
+                names = "--strict",
+                description = "ACLs that mean exactly what they do in Kafka, even if they never apply; default: off")
+        private boolean strict;
+
+        @Option(
+                names = "--literal",
+                description = "the trailing * is a part of the name; implies --strict; default: off")
+        private boolean literal;
+
+        @Option(
+                names = "--principal-type",
+                paramLabel = "TYPE",
+                description = "another type applies to nobody, and implies --strict; default: User")
+        private String principalType = Acl.USER;
+
         List<Acl> acls() {
-            return access.acls(deny ? Acl.Permission.DENY : Acl.Permission.ALLOW);
+            Acl.Permission permission = deny ? Acl.Permission.DENY : Acl.Permission.ALLOW;
+            return strict || literal || !principalType.equals(Acl.USER)
+                    ? access.strictAcls(permission, literal, principalType)
+                    : access.acls(permission);
         }
 
         /** Lists what made a difference, and answers whether anything did. */
@@ -171,11 +193,15 @@ public final class AclCommand {
         public Integer call() {
             Principal principal = access.principal();
             List<Access> needed = access.accesses();
+            String host = access.address();
             AclPolicy policy = policy(cluster, output.output());
+            if (host.isEmpty() && policy.dependsOnHost(principal)) {
+                output.output().note("ACLs that name a host are left out; give --host to include them");
+            }
             Optional<String> objection = policy.isExempt(principal)
                     ? Optional.empty()
                     : needed.stream()
-                            .flatMap(each -> policy.objection(principal, each).stream())
+                            .flatMap(each -> policy.objection(principal, host, each).stream())
                             .findFirst();
             JsonObject json = new JsonObject();
             json.addProperty("allowed", objection.isEmpty());
@@ -209,6 +235,15 @@ public final class AclCommand {
         json.addProperty("name", acl.access().name());
         if (acl.strict()) {
             json.addProperty("strict", true);
+        }
+        if (!acl.host().equals(Acl.ANY)) {
+            json.addProperty("host", acl.host());
+        }
+        if (acl.literal()) {
+            json.addProperty("literal", true);
+        }
+        if (!acl.principalType().equals(Acl.USER)) {
+            json.addProperty("principalType", acl.principalType());
         }
         return json;
     }

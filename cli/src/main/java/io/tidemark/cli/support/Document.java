@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Document {
     /** Short values cost a hundred times their length in memory. */
-    public static final int MAX_VALUES = 500_000;
+    public static final int MAX_VALUES = 1_000_000;
 
     static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[\\x{2018}-\\x{201f}\\x{ab}\\x{bb}]");
 

@@ -19,8 +19,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Builds one YAML document from the parser's events alone, so no tag builds an object and no scalar gets a type. */
 final class YamlTree {
-    /** Twice what the most moves of a reassignment take with the longest names. */
-    static final int MAX_CHARACTERS = 8_000_000;
+    /** Enough for a cluster's most ACLs with certificates' subjects as their principals. */
+    static final int MAX_CHARACTERS = 32_000_000;
 
     /** Web pages indent with no-break spaces, which YAML would read as part of a key. */
     private static final Pattern INDENT = Pattern.compile("(?m)^[ \\xa0-]++|:\\xa0");

@@ -1,17 +1,18 @@
 package io.tidemark.cli.topic;
 
-import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
+import io.tidemark.model.internal.Hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** How a change of ACLs can take access away. Pure. */
 final class AclRisks {
-    private static final Access CHANGE_ACLS = Access.toCluster(Access.Operation.ALL);
+    /** Stands for a principal that no entry names. */
+    private static final Principal ANYONE = new Principal("(any other principal)");
 
     private AclRisks() {}
 
@@ -22,26 +23,31 @@ final class AclRisks {
                 || change.create().stream().anyMatch(acl -> acl.permission() == Acl.Permission.DENY)) {
             risks.add("ACLs will be deleted or will deny access, which also affects connected clients.");
         }
-        AclPolicy after = new AclPolicy(before.isEnforced(), before.superUsers(), change.applyTo(before.acls()));
+        AclPolicy after = new AclPolicy(
+                before.isEnforced(),
+                before.superUsers(),
+                change.applyTo(before.acls()),
+                before.allowsEveryoneIfNoAclFound());
         List<String> lockedOut = Stream.concat(before.acls().stream(), change.create().stream())
+                .filter(acl -> acl.principalType().equals(Acl.USER))
+                .filter(acl -> mayChangeAcls(before, acl) && !mayChangeAcls(after, acl))
                 .map(Acl::principal)
                 .distinct()
-                .filter(name -> mayChangeAcls(before, name) && !mayChangeAcls(after, name))
                 .toList();
         if (!lockedOut.isEmpty()) {
             risks.add("These principals will no longer be able to change ACLs: " + String.join(", ", lockedOut) + ".");
         }
+        if (before.allowsEveryoneIfNoAclFound() && !change.create().isEmpty()) {
+            risks.add("The first ACL on a resource closes it to all clients that no ACL allows.");
+        }
         return risks;
     }
 
-    private static boolean mayChangeAcls(AclPolicy policy, String name) {
-        if (name.equals(Acl.ANY)) {
-            return Stream.of(false, true)
-                    .anyMatch(
-                            strict -> policy.acls().contains(new Acl(Acl.Permission.ALLOW, name, CHANGE_ACLS, strict)));
-        }
-        Principal principal = new Principal(name);
+    /** Whether the entry's principal may, at the entry's host or at the address that its range is written with. */
+    private static boolean mayChangeAcls(AclPolicy policy, Acl of) {
+        Principal principal = of.principal().equals(Acl.ANY) ? ANYONE : new Principal(of.principal());
+        String host = Hosts.address(of.host().split("/", 2)[0]).orElse("");
         return policy.isExempt(principal)
-                || policy.objection(principal, CHANGE_ACLS).isEmpty();
+                || policy.objectionToChangingRights(principal, host).isEmpty();
     }
 }

@@ -7,9 +7,11 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -147,8 +149,8 @@ record TopicPlan(List<Step> steps, List<Difference> unsupported, int otherTopics
         }
         List<Acl> present = cluster.acls().orElse(List.of());
         List<Acl> declared = file.acls().orElse(present);
-        List<Acl> extra =
-                present.stream().filter(acl -> !declared.contains(acl)).toList();
+        Set<Acl> kept = new HashSet<>(declared);
+        List<Acl> extra = present.stream().filter(acl -> !kept.contains(acl)).toList();
         AclChange change = new AclChange(declared, pruneAcls ? extra : List.of()).effectOn(present);
         if (!change.create().isEmpty() || !change.delete().isEmpty()) {
             steps.add(new Acls(change));

@@ -16,6 +16,7 @@ import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
+import io.tidemark.model.internal.Hosts;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ import java.util.function.Consumer;
  * @param acls empty if the file does not manage ACLs; an empty list declares that there are none
  */
 record TopicsFile(List<TopicSpec> topics, Optional<List<Acl>> acls) {
-    static final int MAX_BYTES = 16_000_000;
+    static final int MAX_BYTES = 32_000_000;
     private static final int VERSION = 1;
 
     /** The cluster's topics without internal ones. Both lists are sorted, so equal clusters give equal files. */
@@ -130,21 +131,39 @@ record TopicsFile(List<TopicSpec> topics, Optional<List<Acl>> acls) {
     }
 
     private static Acl acl(Node node) {
-        node.withOnlyKeys("permission", "principal", "operation", "resource", "name", "strict");
+        node.withOnlyKeys(
+                "permission",
+                "principal",
+                "operation",
+                "resource",
+                "name",
+                "strict",
+                "host",
+                "literal",
+                "principalType");
         Acl.Permission permission = constant(node.field("permission"), Acl.Permission.values());
         String principal = node.field("principal").text();
         Access access = new Access(
                 constant(node.field("operation"), Access.Operation.values()),
                 constant(node.field("resource"), Access.ResourceType.values()),
                 node.optional("name").map(Node::text).orElse(""));
-        boolean strict = node.optional("strict")
-                .map(flag -> Boolean.parseBoolean(flag.matching("true|false", "true or false")))
-                .orElse(access.operation().isOnSettings());
+        String host = node.optional("host").map(Node::text).orElse(Acl.ANY);
+        boolean literal = flag(node, "literal").orElse(false);
+        String type = node.optional("principalType").map(Node::text).orElse(Acl.USER);
+        boolean isKafkas = literal || !type.equals(Acl.USER);
+        Optional<Boolean> strict = flag(node, "strict");
         try {
-            return new Acl(permission, principal, access, strict);
+            return strict.isEmpty() && !isKafkas
+                    ? Acl.applicable(
+                            permission, principal, access, Hosts.address(host).orElse(host))
+                    : new Acl(permission, principal, access, strict.orElse(true), host, literal, type);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("invalid ACL: " + e.getMessage() + " (line " + node.line() + ")", e);
         }
+    }
+
+    private static Optional<Boolean> flag(Node node, String key) {
+        return node.optional(key).map(flag -> Boolean.parseBoolean(flag.matching("true|false", "true or false")));
     }
 
     private static <E extends Enum<E>> E constant(Node node, E[] all) {

@@ -67,7 +67,7 @@ final class DocumentTest {
         assertRefused("a: " + "[".repeat(100_000), "nested too deeply (line 1)");
         assertRefused("{a: " + "[".repeat(100_000), "nested too deeply (line 1)");
         assertRefused("- 1\n".repeat(Document.MAX_VALUES + 1), "too many values");
-        assertRefused("a".repeat(YamlTree.MAX_CHARACTERS + 1), "larger than 8.0 MB");
+        assertRefused("a".repeat(YamlTree.MAX_CHARACTERS + 1), "larger than 32.0 MB");
         assertRefused("a".repeat(YamlTree.MAX_CHARACTERS), "must be an object");
         assertRefused("{" + "#\n".repeat(50_000) + "a:\"" + "\\n".repeat(50_000) + "\"}", ".name is missing");
     }

@@ -12,6 +12,7 @@ import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,34 @@ final class TopicPlanTest {
         TopicPlan plan =
                 TopicPlan.of(parse(file.replace("VALUE", written)), parse(file.replace("VALUE", stored)), false);
         assertThat(plan.isEmpty()).isEqualTo(equal);
+    }
+
+    @Test
+    void shouldPlanWithAsManyAclsAsAClusterHolds() {
+        List<Acl> acls = IntStream.range(0, AclChange.MAX_ACLS)
+                .mapToObj(i -> new Acl(
+                        Acl.Permission.ALLOW,
+                        "CN=app" + i + ",OU=Payments,O=Shop,C=DE",
+                        Access.toTopic(Access.Operation.READ, "payments.orders." + i),
+                        true,
+                        "10.0.0.0/8"))
+                .toList();
+        TopicsFile file = parse(new TopicsFile(List.of(), Optional.of(acls)).yaml());
+
+        TopicPlan plan = TopicPlan.of(file, new TopicsFile(List.of(), Optional.of(acls.subList(1, acls.size()))), true);
+
+        assertThat(plan.steps()).containsExactly(new TopicPlan.Acls(new AclChange(acls.subList(0, 1), List.of())));
+    }
+
+    @Test
+    void shouldNameWhoCanNoLongerChangeAclsFromItsHosts() {
+        Acl bound = new Acl(Acl.Permission.ALLOW, "ops", Access.toCluster(Access.Operation.ALTER), true, "10.0.0.0/8");
+
+        assertThat(AclRisks.of(
+                        new AclPolicy(true, List.of(), List.of(bound)), new AclChange(List.of(), List.of(bound))))
+                .last()
+                .asString()
+                .endsWith("change ACLs: ops.");
     }
 
     @Test

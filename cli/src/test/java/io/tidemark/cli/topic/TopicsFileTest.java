@@ -38,6 +38,14 @@ final class TopicsFileTest {
                 .forEach(group ->
                         acls.add(new Acl(Acl.Permission.ALLOW, "app", Access.toGroup(Access.Operation.READ, group))));
         acls.add(new Acl(Acl.Permission.ALLOW, "app", Access.toTopic(Access.Operation.ALTER, "t"), true));
+        acls.add(new Acl(
+                Acl.Permission.DENY,
+                "CN=\u00c4nn\\, Jr.,O=#1",
+                Access.toTopic(Access.Operation.READ, "t"),
+                false,
+                "2001:db8::/32"));
+        acls.add(new Acl(
+                Acl.Permission.DENY, "ops", Access.toTopic(Access.Operation.READ, "t*"), true, "::1", true, "Group"));
 
         TopicsFile read = parse(new TopicsFile(topics, Optional.of(acls)).yaml());
 
@@ -80,6 +88,7 @@ final class TopicsFileTest {
             topics:;- name: a;  partitions: 1;  configs:;    retention.ms: 1w | a time is a whole number   | 5
             topics:;- name: a;  partitions: 1;  configs:;    retention.ms:  | must be a string or a number | 5
             acls:;- {permission: allow, principal: a, operation: run}      | must be one of READ, WRITE    | 2
+            acls:;- {permission: deny, principal: a, operation: create, resource: cluster, host: app} | a host is | 2
             acls:;- {permission: deny, principal: a, operation: all, resource: topic} | a topic's name     | 2
             """)
     void shouldNameTheCauseAndTheLine(String text, String cause, int line) {
