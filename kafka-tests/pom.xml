@@ -25,6 +25,16 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>kafka-wire</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>cli</artifactId>
       <scope>test</scope>
     </dependency>

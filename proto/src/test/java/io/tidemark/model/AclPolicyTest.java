@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.mapping.AclMapper;
 import io.tidemark.wire.v1.AclEntry;
 import io.tidemark.wire.v1.DescribeAclsResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -174,6 +179,62 @@ final class AclPolicyTest {
         assertThat(policy.objection(new Principal("app"), access(operation, resource))
                         .isEmpty())
                 .isEqualTo(allowed);
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/released-acl-decisions.txt", delimiter = '|')
+    void shouldDecideAsTheSecondReleaseByTheAclsThatItStored(String acls, boolean anything, String expected) {
+        AclPolicy policy = new AclPolicy(true, List.of(), acls(acls));
+        Principal app = new Principal("app");
+        List<String> decided = new ArrayList<>();
+
+        for (String resource : List.of("@", "a", "ab", "b", "#a", "#ab", "%a", "%b")) {
+            String letters = Stream.of("rREAD", "wWRITE", "cCREATE", "dDELETE", "aALTER", "sDESCRIBE", "*ALL")
+                    .filter(each -> {
+                        Access access = access(each.substring(1), resource);
+                        return access.type().operations().contains(access.operation())
+                                && !access.isStrictOnly()
+                                && policy.objection(app, "10.0.0.1", access).isEmpty();
+                    })
+                    .map(each -> each.substring(0, 1))
+                    .collect(Collectors.joining());
+            decided.add(letters.isEmpty() ? "-" : letters);
+        }
+
+        assertThat(String.join(" ", decided)).isEqualTo(expected);
+        assertThat(policy.allowsAnything(app, "10.0.0.1")).isEqualTo(anything);
+        assertThat(policy.allowsProducerId(app, "10.0.0.1")).isEqualTo(anything);
+        assertThat(policy.objectionToChangingRights(app, "10.0.0.1").isEmpty())
+                .isEqualTo(decided.get(0).endsWith("*"));
+    }
+
+    // Fails if: a decision scans. These would then compare billions of entries, and take minutes
+    @ParameterizedTest
+    @ValueSource(strings = {"names", "prefixes", "hosts", "ranges", "principals"})
+    @Timeout(20)
+    void shouldDecideAmongManyAclsWithoutScanningThem(String differing) {
+        List<Acl> acls = new ArrayList<>(acls("DENY app WRITE t*"));
+        for (int i = 0; i < 50_000; i++) {
+            String address = "10.0." + i / 256 + "." + i % 256;
+            acls.add(new Acl(
+                    Acl.Permission.ALLOW,
+                    differing.equals("principals") && i != 7 ? "app" + i : "app",
+                    access(
+                            "ALL",
+                            Map.of("names", "t" + i, "prefixes", "t" + i + "*").getOrDefault(differing, "t7")),
+                    true,
+                    Map.of("hosts", address, "ranges", address + "/32").getOrDefault(differing, "*")));
+        }
+        AclPolicy policy = new AclPolicy(true, List.of(), acls, true);
+        AclPolicy closed = new AclPolicy(true, List.of(), acls);
+        Principal app = new Principal("app");
+
+        assertThat(IntStream.range(0, 50_000)
+                        .allMatch(i -> policy.objection(app, "10.0.0.7", access("READ", "t7"))
+                                        .isEmpty()
+                                && closed.allowsAnything(app, "10.0.0.7")
+                                && !closed.allowsProducerId(app, "10.0.0.7")))
+                .isTrue();
     }
 
     @ParameterizedTest
