@@ -63,7 +63,7 @@ final class KafkaBrokerKeys {
         refused("true", "to prevent deletion, " + ACLS, "delete.topic.enable");
         refused("true", "use log.cleaner.threads=0", "log.cleaner.enable");
         refused("0*[1-9].*", "use a firewall to admit only some addresses", "max.connections.per.ip");
-        refused("", "there are no quotas", "client.quota.callback.class");
+        refused("", "plug-ins cannot decide quotas; set them with \"tidemark quota\"", "client.quota.callback.class");
         refused("false", NO_TIERS, "remote.log.storage.system.enable confluent.tier.enable");
         refused("", KRAFT, """
                 process.roles controller.listener.names controller.quorum.voters controller.quorum.bootstrap.servers""");
@@ -105,7 +105,7 @@ final class KafkaBrokerKeys {
                 fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests
                 delete.records.purgatory.purge.interval.requests transaction.state.log.load.buffer.size""");
         ignored("the limits in docs/limits.md apply", """
-                socket.request.max.bytes max.connections max.connections.per.ip.overrides max.connection.creation.rate
+                socket.request.max.bytes max.connections max.connections.per.ip.overrides
                 max.incremental.fetch.session.cache.slots max.request.partition.size.limit sasl.server.max.receive.size""");
         ignored("this time is not configurable", """
                 zookeeper.connection.timeout.ms controller.socket.timeout.ms replica.socket.timeout.ms request.timeout.ms
@@ -150,7 +150,9 @@ final class KafkaBrokerKeys {
 
     static {
         ignored("every partition of a transaction is verified", "transaction.partition.verification.enable");
-        ignored("there are no quotas", """
+        ignored("use \"tidemark quota set --default-client-id\"", "quota.producer.default quota.consumer.default");
+        ignored("use \"tidemark quota set --default-ip\", which limits each address", "max.connection.creation.rate");
+        ignored("quotas and throttles are not measured in windows", """
                 quota.window.num quota.window.size.seconds controller.quota.window.num controller.quota.window.size.seconds
                 replication.quota.window.num replication.quota.window.size.seconds alter.log.dirs.replication.quota.window.num
                 alter.log.dirs.replication.quota.window.size.seconds""");

@@ -55,7 +55,13 @@ final class KafkaFileTest {
         assertThat(table)
                 .filteredOn(name -> !keys.containsKey(name) && !name.matches(".*\\*|confluent\\..*"))
                 .as("those that Kafka 3.0 removed")
-                .containsExactlyInAnyOrder("port", "host.name", "advertised.port", "advertised.host.name");
+                .containsExactlyInAnyOrder(
+                        "quota.producer.default",
+                        "quota.consumer.default",
+                        "port",
+                        "host.name",
+                        "advertised.port",
+                        "advertised.host.name");
 
         keys.values().stream()
                 .filter(key -> key.hasDefault() && key.defaultValue != null)
