@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -173,6 +174,8 @@ final class GuardedRequests {
                                                 .setReplicas(List.of(1))))));
             case LIST_PARTITION_REASSIGNMENTS, DESCRIBE_USER_SCRAM_CREDENTIALS, DESCRIBE_CLIENT_QUOTAS ->
                 api.messageType.newRequest();
+            case ALTER_CLIENT_QUOTAS ->
+                new AlterClientQuotasRequestData().setEntries(List.of(new AlterClientQuotasRequestData.EntryData()));
             case ALTER_USER_SCRAM_CREDENTIALS ->
                 new AlterUserScramCredentialsRequestData()
                         .setDeletions(List.of(new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()

@@ -12,14 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterClientQuotasResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -84,6 +89,61 @@ final class KafkaToolsIT {
         eventually(() -> assertThat(run("TopicCommand", "--describe" + topic))
                 .contains("PartitionCount: 1", "Replicas: 2,1")
                 .doesNotContain("retention.ms"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldSetShowAndDeleteQuotas(String version) {
+        tools = TOOLS.get(version);
+        Map<String, String> keyByEntity = Map.of(
+                "--user CN=a/b,O=%2F", "producer_byte_rate",
+                "--user-defaults", "consumer_byte_rate",
+                "--client limited", "request_percentage",
+                "--user limited --client-defaults", "controller_mutation_rate",
+                "--ip 2001:db8::7", "connection_creation_rate",
+                "--ip-defaults", "connection_creation_rate");
+
+        keyByEntity.forEach((entity, key) -> {
+            run("ConfigCommand", "--alter --add-config " + key + "=1000000 " + entity);
+            eventually(() ->
+                    assertThat(run("ConfigCommand", "--describe " + entity)).contains(key + "=1000000"));
+            eventually(() -> run("ConfigCommand", "--alter --delete-config " + key + " " + entity));
+            eventually(() ->
+                    assertThat(run("ConfigCommand", "--describe " + entity)).doesNotContain(key));
+        });
+    }
+
+    @Test
+    void shouldShowAUsersQuotasBesideItsCredentials() {
+        run("ConfigCommand", "--alter --user both --add-config SCRAM-SHA-256=[password=a-password]");
+        run("ConfigCommand", "--alter --user both --add-config producer_byte_rate=2048");
+
+        for (String which : List.of("--user both", "--entity-type users")) {
+            eventually(() -> assertThat(run("ConfigCommand", "--describe " + which))
+                    .contains("'both' are producer_byte_rate=2048", "'both' are SCRAM-SHA-256=iterations=4096"));
+        }
+    }
+
+    /** As an operator or Terraform does: one request for each user, all at once. The admin client retries none of them. */
+    @Test
+    void shouldApplyConcurrentChangesOfQuotas() throws Exception {
+        List<ClientQuotaAlteration.Op> ops = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1024.0));
+        List<ClientQuotaEntity> entities = IntStream.range(0, 60)
+                .mapToObj(i -> new ClientQuotaEntity(Map.of("user", "team-" + i, "client-id", "concurrent")))
+                .toList();
+
+        List<AlterClientQuotasResult> results = entities.stream()
+                .map(entity -> admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, ops))))
+                .toList();
+
+        for (AlterClientQuotasResult each : results) {
+            each.all().get();
+        }
+        eventually(() -> assertThat(admin.describeClientQuotas(ClientQuotaFilter.all())
+                        .entities()
+                        .get()
+                        .keySet())
+                .containsAll(entities));
     }
 
     @ParameterizedTest

@@ -1,10 +1,14 @@
 package io.tidemark.sim;
 
 import com.google.protobuf.Message;
+import io.tidemark.coordination.broker.QuotaStore;
+import io.tidemark.model.ClientQuota;
+import io.tidemark.model.QuotaChange;
 import io.tidemark.server.api.AclApi;
 import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.ControllerCall;
 import io.tidemark.server.api.Forwarded;
+import io.tidemark.server.api.QuotaApi;
 import io.tidemark.server.api.UserApi;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.RequestLayer;
@@ -12,6 +16,7 @@ import io.tidemark.server.broker.RequestPorts;
 import io.tidemark.server.broker.Transport;
 import io.tidemark.server.lag.ClusterLags;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -35,6 +40,18 @@ record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier ann
                         (changes, validateOnly, callback) -> notSimulated(),
                         SimInbound::notSimulated,
                         SimInbound::notSimulated),
+                new QuotaApi.Store() {
+                    @Override
+                    public List<ClientQuota> quotas() {
+                        return notSimulated();
+                    }
+
+                    @Override
+                    public void alter(
+                            List<QuotaChange> changes, boolean validateOnly, Consumer<QuotaStore.Outcome> callback) {
+                        notSimulated();
+                    }
+                },
                 SimInbound::notSimulated);
     }
 

@@ -30,6 +30,7 @@ import java.util.OptionalInt;
  * /users                                 SASL credentials                   any broker, by version
  * /acls/&lt;chunk&gt;, /users/&lt;chunk&gt;          some of them, from format 3 on     any broker, once
  * /acls_writers/&lt;n&gt;, /users_writers/&lt;n&gt;  who writes next, ephemeral         that broker
+ * /quotas                                quotas of clients                  any broker, by version
  * </pre>
  */
 public final class ZkPaths {
@@ -52,6 +53,7 @@ public final class ZkPaths {
     public static final String PRODUCER_ID_BLOCK = "/producer_id_block";
     public static final String ACLS = "/acls";
     public static final String USERS = "/users";
+    public static final String QUOTAS = "/quotas";
 
     /** Empty persistent nodes that must exist before anything else, parents first. */
     public static final List<String> SKELETON = List.of(

@@ -70,6 +70,7 @@ class DifferentialIT {
                 "fetch.txt",
                 "topics.txt",
                 "configs.txt",
+                "quotas.txt",
                 "security.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));

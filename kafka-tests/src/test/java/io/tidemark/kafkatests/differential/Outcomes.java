@@ -133,6 +133,12 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     }
 
     private static String key(JsonNode element) {
+        if (element.has("entityType")) {
+            return element.get("entityType").asText() + "="
+                    + element.get("entityName").asText();
+        } else if (element.has("entity")) {
+            return element.get("entity").valueStream().map(Outcomes::key).collect(Collectors.joining("/"));
+        }
         return KEYS.stream()
                 .filter(element::has)
                 .map(field -> element.get(field).asText())

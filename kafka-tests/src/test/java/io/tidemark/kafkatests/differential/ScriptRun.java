@@ -42,6 +42,7 @@ final class ScriptRun implements AutoCloseable {
             ApiKeys.CREATE_PARTITIONS,
             ApiKeys.ALTER_CONFIGS,
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            ApiKeys.ALTER_CLIENT_QUOTAS,
             ApiKeys.CREATE_ACLS,
             ApiKeys.DELETE_ACLS,
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);

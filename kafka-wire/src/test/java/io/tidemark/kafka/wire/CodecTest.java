@@ -43,7 +43,8 @@ final class CodecTest {
                         DescribeConfigs 1-4, AlterConfigs 0-2, IncrementalAlterConfigs 0-1, DescribeLogDirs 1-4, \
                         ElectLeaders 0-2, AlterPartitionReassignments 0-0, ListPartitionReassignments 0-0, \
                         DescribeAcls 1-3, CreateAcls 1-3, DeleteAcls 1-3, SaslHandshake 0-1, SaslAuthenticate 0-2, \
-                        DescribeClientQuotas 0-1, DescribeUserScramCredentials 0-0, AlterUserScramCredentials 0-0, \
+                        DescribeClientQuotas 0-1, AlterClientQuotas 0-1, \
+                        DescribeUserScramCredentials 0-0, AlterUserScramCredentials 0-0, \
                         OffsetCommit 2-9, OffsetFetch 1-9, JoinGroup 0-9, SyncGroup 0-5, Heartbeat 0-4, \
                         LeaveGroup 0-5, DescribeGroups 0-5, ListGroups 0-5, DeleteGroups 0-2, OffsetDelete 0-0, \
                         ConsumerGroupHeartbeat 0-1, ConsumerGroupDescribe 0-1, AddPartitionsToTxn 0-3, \

@@ -9,6 +9,7 @@ public record BrokerApi(
         AdminApi admin,
         AclApi acls,
         UserApi users,
+        QuotaApi quotas,
         GroupApi groups,
         LagApi lag,
         TransactionApi transactions,

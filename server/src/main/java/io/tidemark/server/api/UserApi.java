@@ -43,11 +43,6 @@ public final class UserApi {
         return users.get();
     }
 
-    /** For a description of quotas, of which there are none: needs DESCRIBE_CONFIGS on the cluster. */
-    public void authorizeQuotas(Caller caller) throws NotAuthorizedException {
-        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.DESCRIBE_CONFIGS)));
-    }
-
     /**
      * Needs the same right as a change of ACLs: whoever sets a password gains that principal's rights. Only a super user
      * may change a super user, whose access no ACL could revoke. {@code callback} is called exactly once, on any thread.

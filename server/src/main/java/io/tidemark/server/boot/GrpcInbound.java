@@ -19,13 +19,14 @@ import io.tidemark.server.peer.GrpcPinger;
 import io.tidemark.server.peer.PeerConnections;
 import java.io.IOException;
 
-/** What a broker process needs before it listens: the cluster's ACLs and users, and the routes of requests that it forwards. */
+/** What a broker process needs before it listens: the cluster's ACLs, users and quotas, and the routes of requests that it forwards. */
 final class GrpcInbound implements Transport.Inbound {
     private final GrpcTransport.Host host;
     private final BrokerAssembly broker;
     private final Outbound outbound;
     private final AclStore acls;
     private final SaslUsers users;
+    private final ClusterQuotas quotas;
     private final LocalLeader leader;
     private final GroupLags lags;
 
@@ -44,6 +45,7 @@ final class GrpcInbound implements Transport.Inbound {
         acls = host.security().watchAcls(host.zooKeeper().access());
         users = SaslUsers.watch(host.config(), host.runtime(), host.zooKeeper().access());
         CapacityMeters.ofAclsAndUsers(host.runtime().registry(), host.metadata()::view, () -> host.security().policy().acls().size(), users::count);
+        quotas = ClusterQuotas.watch(host.runtime().registry(), host.zooKeeper().access());
         leader = new LocalLeader(broker.replication().deletions()::delete);
         lags = new GroupLags(host, broker, outbound.connections());
     }
@@ -56,11 +58,13 @@ final class GrpcInbound implements Transport.Inbound {
                 lags.cluster(),
                 new AclApi(acls::alter, host.security()::policy),
                 users.api(host.security()::policy),
+                quotas,
                 () -> ConfigFile.readAgain(host.configFile()));
     }
 
     @Override
     public Transport.Listening listen(RequestLayer requests) throws StartFailure {
+        quotas.enforceWith(requests.throttling()::adopt);
         PeerServices peers = new PeerServices(host, broker, outbound.controller(), leader, lags.leader());
         try {
             Listeners listeners = new Listeners(

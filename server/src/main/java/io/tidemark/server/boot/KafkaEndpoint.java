@@ -23,6 +23,7 @@ import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.ConsumerSessions;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.groups.GroupRoutes;
+import io.tidemark.server.kafka.quotas.QuotaRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.kafka.users.UserRoutes;
@@ -75,6 +76,7 @@ final class KafkaEndpoint {
         routes.addAll(GroupRoutes.routes(api, runtime.clock()));
         routes.addAll(TxnRoutes.routes(api, runtime.scheduler(), runtime.clock()));
         routes.addAll(UserRoutes.routes(api.users()));
+        routes.addAll(QuotaRoutes.routes(api.quotas()));
         routes.addAll(AdminRoutes.routes(
                 api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
         return routes;

@@ -24,6 +24,7 @@ import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
 import io.tidemark.server.api.PartitionChanges;
 import io.tidemark.server.api.ProduceApi;
+import io.tidemark.server.api.QuotaApi;
 import io.tidemark.server.api.ReadYourWritesRoute;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
@@ -72,6 +73,7 @@ public final class RequestLayer {
                 adminApi(ports),
                 ports.acls(),
                 ports.users(),
+                new QuotaApi(ports.quotas(), throttling()::usage),
                 groupApi(),
                 new LagApi(broker.groups(), ports.lags()),
                 new TransactionApi(broker.transactions(), context.metadata()::view),

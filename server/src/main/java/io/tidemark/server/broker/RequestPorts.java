@@ -5,6 +5,7 @@ import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.server.api.AclApi;
 import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.LeaderRoute;
+import io.tidemark.server.api.QuotaApi;
 import io.tidemark.server.api.UserApi;
 import io.tidemark.server.lag.ClusterLags;
 import java.util.function.Supplier;
@@ -23,4 +24,5 @@ public record RequestPorts(
         ClusterLags lags,
         AclApi acls,
         UserApi users,
+        QuotaApi.Store quotas,
         Supplier<ConfigOutcome<BrokerConfig>> configFile) {}

@@ -92,6 +92,7 @@ final class AuthorizationTest {
                     new ManualScheduler(new ManualClock())),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
             new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),
+            new QuotaApi(spy(QuotaApi.Store.class), spy(Supplier.class)),
             new GroupApi(
                     spy(GroupCoordinator.class),
                     spy(Supplier.class),
@@ -312,7 +313,10 @@ final class AuthorizationTest {
             case "UserApi.describe" -> () -> api.users().describe(caller);
             case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), false, outcome -> {});
             case "UserApi.authorizeAlter" -> () -> api.users().authorizeAlter(caller);
-            case "UserApi.authorizeQuotas" -> () -> api.users().authorizeQuotas(caller);
+            case "QuotaApi.describe" -> () -> api.quotas().describe(caller);
+            case "QuotaApi.alter" -> () -> api.quotas().alter(caller, List.of(), false, outcome -> {});
+            case "QuotaApi.authorizeAlter" -> () -> api.quotas().authorizeAlter(caller);
+            case "QuotaApi.usage" -> () -> api.quotas().usage(caller);
             case "GroupApi.find" -> () -> api.groups().find(caller, "secret", this::noteGroupRefusal);
             case "GroupApi.delete" -> () -> api.groups().delete(caller, "secret", this::noteGroupRefusal);
             case "GroupApi.call" ->

@@ -32,6 +32,7 @@ public final class Apis {
             SaslHandshakeMessages.API,
             SaslAuthenticateMessages.API,
             DescribeClientQuotasMessages.API,
+            AlterClientQuotasMessages.API,
             DescribeUserScramCredentialsMessages.API,
             AlterUserScramCredentialsMessages.API,
             OffsetCommitMessages.API,

@@ -2,7 +2,6 @@ package io.tidemark.server.kafka.users;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.AlterUserScramCredentialsMessages;
-import io.tidemark.kafka.wire.messages.DescribeClientQuotasMessages;
 import io.tidemark.kafka.wire.messages.DescribeUserScramCredentialsMessages;
 import io.tidemark.kafka.wire.messages.DescribeUserScramCredentialsMessages.CredentialInfo;
 import io.tidemark.kafka.wire.messages.DescribeUserScramCredentialsMessages.Request;
@@ -28,8 +27,7 @@ public final class UserRoutes {
                 Route.of(
                         DescribeUserScramCredentialsMessages.API,
                         (request, exchange) -> describe(api, request, exchange)),
-                Route.of(AlterUserScramCredentialsMessages.API, new AlterCredentialsHandler(api)),
-                Route.of(DescribeClientQuotasMessages.API, (request, exchange) -> describeQuotas(api, exchange)));
+                Route.of(AlterUserScramCredentialsMessages.API, new AlterCredentialsHandler(api)));
     }
 
     private static void describe(UserApi api, Request request, Exchange<Response> exchange) {
@@ -70,19 +68,5 @@ public final class UserRoutes {
                         AlterCredentialsHandler.MECHANISMS.indexOf(each.getKey()) + 1, each.getValue()))
                 .toList();
         return new UserResult(user.name().name(), KafkaError.NONE, null, credentials);
-    }
-
-    /** Tidemark has no quotas, so no filter matches any. {@code kafka-configs} asks for them before it describes users. */
-    private static void describeQuotas(UserApi api, Exchange<DescribeClientQuotasMessages.Response> exchange) {
-        try {
-            api.authorizeQuotas(exchange.caller());
-            exchange.respond(
-                    new DescribeClientQuotasMessages.Response(KafkaError.NONE, null, List.of()), ErrorCode.NONE);
-        } catch (NotAuthorizedException e) {
-            exchange.respond(
-                    new DescribeClientQuotasMessages.Response(
-                            KafkaError.CLUSTER_AUTHORIZATION_FAILED, e.getMessage(), null),
-                    ErrorCode.AUTHORIZATION_FAILED);
-        }
     }
 }

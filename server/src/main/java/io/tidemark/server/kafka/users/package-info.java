@@ -1,2 +1,2 @@
-/** Kafka's calls for SCRAM credentials (KIP-554) and quotas. */
+/** Kafka's calls for SCRAM credentials (KIP-554). */
 package io.tidemark.server.kafka.users;

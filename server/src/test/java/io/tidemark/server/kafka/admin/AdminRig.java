@@ -104,6 +104,7 @@ final class AdminRig {
             null,
             null,
             null,
+            null,
             null);
 
     @SuppressWarnings("unchecked") // The test scripts the response that belongs to the request.

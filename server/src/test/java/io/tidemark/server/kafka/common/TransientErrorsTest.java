@@ -241,7 +241,7 @@ final class TransientErrorsTest {
     private Stream<Route<?, ?>> routes() {
         GroupApi groups = new GroupApi(failing(GroupCoordinator.class), () -> VIEW, Runnable::run, null, () -> {});
         TransactionApi transactions = new TransactionApi(failing(TxnService.class), () -> VIEW);
-        BrokerApi api = new BrokerApi(null, null, null, null, null, null, null, groups, null, transactions, null);
+        BrokerApi api = new BrokerApi(null, null, null, null, null, null, null, null, groups, null, transactions, null);
         return Stream.concat(
                 GroupRoutes.routes(api, new ManualClock()).stream(),
                 TxnRoutes.routes(api, scheduler, scheduler.clock()).stream());
