@@ -19,6 +19,8 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStrays;
+import io.tidemark.model.BrokerUsage;
+import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
@@ -27,6 +29,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
 import io.tidemark.model.PendingSetting;
+import io.tidemark.model.QuotaChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
@@ -42,6 +45,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -465,6 +469,33 @@ public final class Admin implements AutoCloseable {
     /** As {@link #alterUser(UserChange)}, optionally as a dry run. */
     public CompletableFuture<UserChange.Result> alterUser(UserChange change, Wire.Effect effect) {
         return change(AdminRequests.alterUser(change).withEffect(effect));
+    }
+
+    /** Returns all quotas, as known to whichever broker responds. */
+    public CompletableFuture<List<ClientQuota>> describeQuotas() {
+        return ask(AdminRequests.describeQuotas());
+    }
+
+    /** Changes quotas, all or none. Returns what each change's entity had before, once the changes are durable. */
+    public CompletableFuture<List<ClientQuota>> alterQuotas(List<QuotaChange> changes, Wire.Effect effect) {
+        return ask(AdminRequests.alterQuotas(changes, effect));
+    }
+
+    /** Returns which clients use one broker, and which it throttles. Not retried. */
+    public CompletableFuture<BrokerUsage> describeUsage(Endpoint broker) {
+        return askAt(broker, AdminRequests.describeUsage());
+    }
+
+    /**
+     * Asks several brokers at once which clients use them. The result names a broker that is down, fails or takes more than three
+     * seconds; the call fails if no broker gives its usage.
+     *
+     * @param brokerIds empty for all brokers
+     */
+    public CompletableFuture<ClusterUsage> surveyUsage(Set<Integer> brokerIds) {
+        return metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED))
+                .thenCompose(metadata -> new UsageSurvey(this::describeUsage, cluster.loop(), timeout)
+                        .ask(metadata.brokers(), describeBrokers(), brokerIds));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.FindingsMapper;
+import io.tidemark.mapping.QuotaMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
 import io.tidemark.mapping.StraysMapper;
@@ -16,12 +17,15 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStrays;
+import io.tidemark.model.BrokerUsage;
+import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.Finding;
 import io.tidemark.model.PendingSetting;
+import io.tidemark.model.QuotaChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
@@ -47,12 +51,15 @@ import io.tidemark.wire.v1.DescribeAclsRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeHealthRequest;
+import io.tidemark.wire.v1.DescribeQuotasRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
+import io.tidemark.wire.v1.DescribeUsageRequest;
 import io.tidemark.wire.v1.DescribeUsersRequest;
 import io.tidemark.wire.v1.FindingServiceGrpc;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
 import io.tidemark.wire.v1.ListStraysRequest;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
+import io.tidemark.wire.v1.QuotaServiceGrpc;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
@@ -347,6 +354,30 @@ public final class AdminRequests {
     /** Returns whether the change was applied. */
     public static AdminRequest<?, ?, UserChange.Result> alterUser(UserChange change) {
         return new AdminRequest<>(UserServiceGrpc.getAlterUserMethod(), UserMapper.toWire(change), UserMapper::result);
+    }
+
+    /** Returns the quotas that the responding broker knows. */
+    public static AdminRequest<?, ?, List<ClientQuota>> describeQuotas() {
+        return new AdminRequest<>(
+                QuotaServiceGrpc.getDescribeQuotasMethod(),
+                DescribeQuotasRequest.getDefaultInstance(),
+                response -> QuotaMapper.quotas(response.getQuotasList()));
+    }
+
+    /** Returns what each change's entity had before. */
+    public static AdminRequest<?, ?, List<ClientQuota>> alterQuotas(List<QuotaChange> changes, Wire.Effect effect) {
+        return new AdminRequest<>(
+                QuotaServiceGrpc.getAlterQuotasMethod(),
+                QuotaMapper.request(changes, effect == Wire.Effect.VALIDATE_ONLY),
+                response -> QuotaMapper.quotas(response.getBeforeList()));
+    }
+
+    /** Returns who uses the responding broker. */
+    public static AdminRequest<?, ?, BrokerUsage> describeUsage() {
+        return new AdminRequest<>(
+                QuotaServiceGrpc.getDescribeUsageMethod(),
+                DescribeUsageRequest.getDefaultInstance(),
+                QuotaMapper::usage);
     }
 
     private static ReassignmentStatus only(ReassignmentsResponse response) {

@@ -20,6 +20,7 @@ import io.tidemark.server.grpc.control.AclService;
 import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.FindingService;
 import io.tidemark.server.grpc.control.LagService;
+import io.tidemark.server.grpc.control.QuotaService;
 import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
@@ -134,6 +135,7 @@ final class Listeners {
                 new FindingService(api.health(), clients),
                 new AclService(api.acls(), clients),
                 new UserService(api.users(), clients),
+                new QuotaService(api.quotas(), clients),
                 plain));
         return new GrpcListeners.Services(
                 services,

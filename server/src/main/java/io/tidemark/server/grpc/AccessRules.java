@@ -27,6 +27,7 @@ import io.tidemark.wire.v1.LagServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.QuotaServiceGrpc;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
@@ -67,6 +68,9 @@ final class AccessRules implements ServerInterceptor {
                 UserServiceGrpc.getDescribeUsersMethod(),
                 UserServiceGrpc.getAlterUserMethod(),
                 UserServiceGrpc.getValidateAlterUserMethod(),
+                QuotaServiceGrpc.getDescribeQuotasMethod(),
+                QuotaServiceGrpc.getAlterQuotasMethod(),
+                QuotaServiceGrpc.getDescribeUsageMethod(),
                 FindingServiceGrpc.getDescribeHealthMethod(),
                 LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
