@@ -2,6 +2,7 @@ package io.tidemark.cli;
 
 import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.broker.BrokerCommand;
+import io.tidemark.cli.clients.ClientCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.config.ConfigCommand;
 import io.tidemark.cli.debug.DebugCommand;
@@ -13,6 +14,7 @@ import io.tidemark.cli.log.LogCommand;
 import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
 import io.tidemark.cli.profile.ProfileCommand;
+import io.tidemark.cli.quota.QuotaCommand;
 import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
@@ -61,6 +63,8 @@ final class Commands {
             new Entry("config", "Show and change cluster, broker and topic settings.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
             new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),
+            new Entry("quota", "Limit what users, client ids and addresses may use.", () -> QuotaCommand.class),
+            new Entry("client", "Show who uses the brokers, and who is throttled.", () -> ClientCommand.class),
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
             new Entry("group", "Inspect consumer groups and change their offsets.", () -> GroupCommand.class),

@@ -70,6 +70,13 @@ public final class Quantities {
         return millis.bitLength() < Long.SIZE ? Optional.of(Duration.ofMillis(millis.longValue())) : Optional.empty();
     }
 
+    /** Reads a whole number of bytes, alone or with a unit such as {@code MiB}; empty for any other text. */
+    public static Optional<BigInteger> size(String text) {
+        return Optional.of(plain(".bytes", text))
+                .filter(number -> number.matches("[0-9]+"))
+                .map(BigInteger::new);
+    }
+
     /** The end of an error about a value that seems to have a unit; otherwise empty. */
     static String hint(String key, String text) {
         if (!text.trim().matches("[0-9][0-9.,]* ?[A-Za-z]+")) {

@@ -1,11 +1,14 @@
 package io.tidemark.cli.debug;
 
 import io.tidemark.cli.cluster.HealthPoll;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.client.admin.GroupList;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerUsage;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -46,6 +49,7 @@ final class ClusterParts {
                 json("topics.jsonl", () -> metadata.topics().values()),
                 json("brokers.jsonl", () -> admin.describeBrokers().get()),
                 json("acls.jsonl", () -> admin.describeAcls().get().acls()),
+                json("quotas.jsonl", () -> unlessOlder(admin.describeQuotas())),
                 json("reassignments.jsonl", () -> admin.listReassignments().get()),
                 json("health.jsonl", this::health),
                 new Part("groups.jsonl", this::groups)));
@@ -55,6 +59,9 @@ final class ClusterParts {
                     path(broker, "settings.jsonl"),
                     () -> admin.describeConfigs(at).get()));
             parts.add(json(path(broker, "log-dirs.jsonl"), () -> logDirectories(at)));
+            parts.add(json(
+                    path(broker, "clients.jsonl"),
+                    () -> unlessOlder(admin.describeUsage(at).thenApply(BrokerUsage::clients))));
         }
         return parts;
     }
@@ -64,6 +71,19 @@ final class ClusterParts {
         return metadata.brokers().values().stream()
                 .map(broker -> new Part(path(broker, "metrics-" + reading + ".txt"), lines -> scrape(broker, lines)))
                 .toList();
+    }
+
+    /** Empty from a broker of a release that does not know the call. */
+    private static List<?> unlessOlder(CompletableFuture<? extends List<?>> response)
+            throws InterruptedException, ExecutionException {
+        try {
+            return response.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TidemarkException failure && failure.error() == ErrorCode.INVALID_REQUEST) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     private static Metadata withoutTopics(Metadata all) {

@@ -2,16 +2,12 @@ package io.tidemark.cli.group;
 
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
-import io.tidemark.cli.support.Pause;
 import io.tidemark.cli.support.ReportOption;
-import io.tidemark.cli.support.Seconds;
+import io.tidemark.cli.support.WatchOptions;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.client.admin.GroupList;
 import io.tidemark.client.admin.PartitionLag;
-import io.tidemark.runtime.SystemClock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +18,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark group lag}. */
@@ -42,36 +37,12 @@ final class GroupLag extends GroupSubcommand {
     @Parameters(paramLabel = "GROUP", arity = "0..*", description = "group ids; default: all groups")
     private List<String> named = new ArrayList<>();
 
-    @Option(names = "--watch", description = "print the report repeatedly until interrupted; default: once")
-    private boolean watch;
-
-    @Option(
-            names = "--interval",
-            paramLabel = "TIME",
-            converter = Seconds.class,
-            defaultValue = "2s",
-            description = "pause between the reports of --watch; default ${DEFAULT-VALUE}")
-    private int intervalSeconds;
+    @Mixin
+    private WatchOptions watch = new WatchOptions();
 
     @Override
     int run(Admin admin) {
-        if (intervalSeconds < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--interval must be at least 1 second");
-        }
-        if (!watch) {
-            report(admin);
-            return ExitCode.OK;
-        }
-        while (!System.out.checkError()) {
-            output.output().remark("--- " + Instant.ofEpochMilli(new SystemClock().wallMs()));
-            try {
-                report(admin);
-            } catch (CommandFailure e) {
-                // A watch outlasts outages, and may start before its group exists.
-                output.output().note(String.valueOf(e.getMessage()));
-            }
-            Pause.rest(Duration.ofSeconds(intervalSeconds));
-        }
+        watch.run(output.output(), () -> report(admin));
         return ExitCode.OK;
     }
 

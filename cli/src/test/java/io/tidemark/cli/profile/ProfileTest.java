@@ -57,6 +57,8 @@ final class ProfileTest {
             "partition transfer-leader",
             "perf produce",
             "produce",
+            "quota delete",
+            "quota set",
             "reassign apply",
             "reassign cancel",
             "reassign pause",

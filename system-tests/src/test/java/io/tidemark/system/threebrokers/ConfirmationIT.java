@@ -68,6 +68,7 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("topic apply -f " + topics, () -> declareKept("retention.ms: 1h")),
                 new Row("topic apply -f " + topics, () -> declareKept("retention.ms: -1, " + UNCLEAN + ": True")),
                 new Row("user delete kept", this::createUser),
+                new Row("quota delete --user kept", () -> ok("quota set --user kept request_percentage=50")),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
                 new Row("topic alter kept -c unclean.leader.election.enable=TRUE"),
@@ -257,6 +258,7 @@ final class ConfirmationIT extends CommandsIT {
                         admin.listReassignments().join(),
                         admin.describeBrokers().join(),
                         admin.describeUsers().join(),
+                        admin.describeQuotas().join(),
                         Files.exists(stray()),
                         Files.exists(offsets)
                                 ? admin.groups().offsets("readers").join()

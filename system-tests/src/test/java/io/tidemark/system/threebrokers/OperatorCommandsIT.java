@@ -242,12 +242,52 @@ final class OperatorCommandsIT extends CommandsIT {
     }
 
     @Test
+    void shouldSetListDescribeAndDeleteQuotas() {
+        String set = "quota set --user app producer_byte_rate=10MiB request_percentage=50";
+        assertThat(ok(set + " --dry-run")).startsWith("Would change the quotas of user=app:");
+        assertThat(ok("quota list --user app -o json")).isEqualTo("[]\n");
+        assertThat(ok(set)).contains("producer_byte_rate: not set -> 10MiB/s");
+        assertThat(ok(set)).isEqualTo("No change to the quotas of user=app.\n");
+        ok("quota set --default-user --client-id batch producer_byte_rate=1kB consumer_byte_rate=2kB");
+        ok("quota set --ip 2001:DB8::7 connection_creation_rate=5");
+
+        assertThat(ok("quota list --user app -o jsonl"))
+                .isEqualTo("{\"user\":\"app\",\"defaultUser\":false,\"clientId\":null,\"defaultClientId\":false,"
+                        + "\"ip\":null,\"defaultIp\":false,"
+                        + "\"quotas\":{\"producer_byte_rate\":10485760,\"request_percentage\":50}}\n");
+        assertThat(ok("quota describe --user app --client-id batch"))
+                .containsPattern("producer_byte_rate +10MiB/s +user=app\n")
+                .containsPattern("consumer_byte_rate +2kB/s +user=\\(default\\) client-id=batch\n")
+                .containsPattern("controller_mutation_rate +unlimited +-\n");
+        assertThat(ok("quota describe --ip 2001:db8:0::7")).containsPattern("connection_creation_rate +5/s");
+        assertThat(run("quota set --user app --ip 192.0.2.7 request_percentage=1")
+                        .code())
+                .isEqualTo(64);
+
+        assertThat(ok("quota delete --user app request_percentage --yes")).contains("50% -> not set");
+        assertThat(ok("quota delete --user app --yes")).contains("10MiB/s -> not set");
+        assertThat(run("quota delete --user app --yes").code()).isEqualTo(2);
+        assertThat(ok("quota list --user app -o name")).isEmpty();
+    }
+
+    @Test
+    void shouldShowWhoUsesABrokerAndNameTheOneThatIsDown() {
+        Result top = run("client top --per-broker --sort in");
+
+        assertThat(top.code()).as("%s", top).isZero();
+        assertThat(top.err()).contains("no figures from broker 3: it is not running");
+        assertThat(ok("client top --broker 2 --throttled -o json"))
+                .isEqualTo("{\"clients\":[],\"brokers\":[{\"id\":2,\"omittedClients\":0}],\"missingBrokers\":[]}\n");
+    }
+
+    @Test
     void shouldBundleASickClusterWithoutSecrets() throws IOException {
         ok("topic create private --replica-assignment 1:2");
         assertThat(run("produce private", "", "s3cr3t record\n").code()).isZero();
         assertThat(run("user create alice --password-stdin", "", "s3cr3t password\n")
                         .code())
                 .isZero();
+        ok("quota set --client-id bundled request_percentage=75");
         ok("group seek bundled --topic private --to earliest --yes");
         Path settings = Files.writeString(files.resolve("server.properties"), "broker.id=1\nssl.key.password=s3cr3t");
         Files.writeString(files.resolve("server.log"), "WARN cannot reach a:s3cr3t@zk:2181\n");
@@ -264,11 +304,13 @@ final class OperatorCommandsIT extends CommandsIT {
                         "health.jsonl", "\"healthy\":false",
                         "groups.jsonl", "\"lagRecords\":1",
                         "broker-2/settings.jsonl", "{\"broker.id\":{\"FILE\":\"2\"",
+                        "quotas.jsonl", "\"REQUEST_PERCENTAGE\":75",
                         "broker-2/log-dirs.jsonl", "private-0",
                         "broker-2/metrics-2.txt", "tidemark_build_info",
                         "local/settings.properties", "broker.id=1",
                         "local/logs/server.log", "cannot reach")
                 .forEach((name, text) -> assertThat(entries.get(name)).as(name).contains(text));
+        assertThat(entries).containsKey("broker-2/clients.jsonl");
         assertThat(entries.get("broker-1/metrics-1.txt")).doesNotContain("<redacted>");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(zip)))
                 .isEqualTo("rw-------");

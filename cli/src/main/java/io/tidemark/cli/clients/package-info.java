@@ -1,0 +1,2 @@
+/** {@code tidemark client}: who uses the brokers. */
+package io.tidemark.cli.clients;
