@@ -12,7 +12,6 @@ import io.tidemark.wire.v1.DescribeUsageResponse;
 import io.tidemark.wire.v1.QuotaEntry;
 import io.tidemark.wire.v1.QuotaSubject;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,7 +25,7 @@ public final class QuotaMapper {
         return quotas.stream()
                 .map(quota -> QuotaEntry.newBuilder()
                         .setEntity(subject(quota.entity()))
-                        .putAllValues(byName(quota.values()))
+                        .putAllValues(QuotaKey.byName(quota.values()))
                         .build())
                 .toList();
     }
@@ -48,7 +47,7 @@ public final class QuotaMapper {
         for (QuotaChange change : changes) {
             request.addChanges(AlterQuotasRequest.Change.newBuilder()
                     .setEntity(subject(change.entity()))
-                    .putAllSet(byName(change.set()))
+                    .putAllSet(QuotaKey.byName(change.set()))
                     .addAllRemove(change.remove().stream().map(QuotaKey::key).toList()));
         }
         return request.build();
@@ -103,12 +102,6 @@ public final class QuotaMapper {
                                 client.getThrottledByList()))
                         .toList(),
                 response.getOmitted());
-    }
-
-    private static Map<String, Double> byName(Map<QuotaKey, Double> values) {
-        Map<String, Double> named = new LinkedHashMap<>();
-        values.forEach((key, value) -> named.put(key.key(), value));
-        return named;
     }
 
     private static QuotaSubject subject(QuotaEntity entity) {

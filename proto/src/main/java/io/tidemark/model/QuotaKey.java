@@ -1,7 +1,9 @@
 package io.tidemark.model;
 
 import io.tidemark.text.internal.Escapes;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +37,13 @@ public enum QuotaKey {
                 .orElseThrow(() -> new IllegalArgumentException("unknown quota \"" + Escapes.masked(key, 60)
                         + "\"; use one of "
                         + Stream.of(values()).map(QuotaKey::key).collect(Collectors.joining(", "))));
+    }
+
+    /** The same values, by {@link #key}. */
+    public static Map<String, Double> byName(Map<QuotaKey, Double> values) {
+        Map<String, Double> named = new LinkedHashMap<>();
+        values.forEach((key, value) -> named.put(key.key(), value));
+        return named;
     }
 
     /** Whether the entity can have this quota. */

@@ -7,7 +7,10 @@ import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ClientUsage;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.QuotaChange;
+import io.tidemark.model.QuotaKey;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -44,22 +47,28 @@ public final class QuotaApi {
             throws NotAuthorizedException {
         authorizeAlter(caller);
         store.alter(changes, validateOnly, outcome -> {
-            if (!validateOnly && outcome.error() == ErrorCode.NONE) {
-                for (int i = 0; i < changes.size(); i++) {
-                    ClientQuota before = outcome.before().get(i);
-                    ClientQuota after = changes.get(i).applyTo(before);
-                    if (!after.equals(before)) {
-                        LOG.info(
-                                "{} changed the quotas of {} from {} to {}",
-                                caller.principal(),
-                                after.entity(),
-                                before.values(),
-                                after.values());
-                    }
-                }
+            for (int i = 0; !validateOnly && i < changes.size(); i++) {
+                report(caller, changes.get(i), outcome, i);
             }
             callback.accept(outcome);
         });
+    }
+
+    /** Leaves out a change that made no difference: operators such as Strimzi's repeat theirs. */
+    private static void report(Caller caller, QuotaChange change, QuotaStore.Outcome outcome, int index) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("set", QuotaKey.byName(change.set()));
+        details.put("removed", change.remove().stream().map(QuotaKey::key).toList());
+        if (outcome.error() == ErrorCode.NONE) {
+            ClientQuota before = outcome.before().get(index);
+            ClientQuota after = change.applyTo(before);
+            if (after.equals(before)) {
+                return;
+            }
+            details.put("previous", QuotaKey.byName(before.values()));
+            LOG.info("{} changed the quotas of {} to {}", caller.principal(), change.entity(), QuotaKey.byName(after.values()));
+        }
+        caller.audit().change("AlterQuota", "quota:" + change.entity(), outcome.error(), details);
     }
 
     /** The check of {@link #alter} alone, so that a transport reports a missing right before a malformed request. */

@@ -15,6 +15,8 @@ import io.tidemark.model.Principal;
 import io.tidemark.model.QuotaChange;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.QuotaApi;
+import io.tidemark.server.audit.AuditSink;
+import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.kafka.common.RecordingExchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ final class QuotaRoutesTest {
                     new Acl(Acl.Permission.ALLOW, "reader", Access.toCluster(Access.Operation.DESCRIBE_CONFIGS))));
 
     private final List<ClientQuota> stored = new ArrayList<>();
+    private final List<String> audited = new ArrayList<>();
     private ErrorCode failure = ErrorCode.NONE;
     private final QuotaApi api = new QuotaApi(
             new QuotaApi.Store() {
@@ -71,6 +74,18 @@ final class QuotaRoutesTest {
         assertThat(alter("editor", "192.0.2.7").errorCode()).isEqualTo(KafkaError.REQUEST_TIMED_OUT);
     }
 
+    @Test
+    void shouldAuditAChangeAndOneThatMayHaveBeenMade() {
+        alter("editor", "192.0.2.7");
+        failure = ErrorCode.REQUEST_TIMED_OUT;
+        alter("editor", "192.0.2.8");
+
+        assertThat(audited)
+                .containsExactly(
+                        "DONE quota:ip=192.0.2.7 {set={connection_creation_rate=5.0}, removed=[], previous={}}",
+                        "UNKNOWN quota:ip=192.0.2.8 {set={connection_creation_rate=5.0}, removed=[]}");
+    }
+
     private AlterClientQuotasMessages.Result alter(String user, String address) {
         var entry = new AlterClientQuotasMessages.Entry(
                 List.of(new AlterClientQuotasMessages.Entity("ip", address)),
@@ -89,7 +104,9 @@ final class QuotaRoutesTest {
                 .toList();
     }
 
-    private static <R> RecordingExchange<R> exchange(String user) {
-        return new RecordingExchange<>(1, Caller.of(new Principal(user), () -> POLICY, why -> {}));
+    private <R> RecordingExchange<R> exchange(String user) {
+        AuditSink sink = (event, details) -> audited.add(event.outcome() + " " + event.resource() + " " + details);
+        Caller caller = Caller.of(new Principal(user), () -> POLICY, why -> {});
+        return new RecordingExchange<>(1, caller.calling("api", Auditor.of(sink, "kafka")));
     }
 }
