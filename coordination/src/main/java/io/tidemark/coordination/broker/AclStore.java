@@ -144,7 +144,9 @@ public final class AclStore {
 
         @Override
         public String encode(Map<Entry, Boolean> entries, String carry, boolean inChunk) {
-            return inChunk ? stored(entries).encodeChunk(carry) : stored(entries).encode(carry);
+            return inChunk
+                    ? stored(entries).encodeChunk(carry)
+                    : stored(entries).encode(carry);
         }
 
         @Override

@@ -22,7 +22,8 @@ final class ChunkPlan<K, V> {
     private final Map<String, String> newTexts = new LinkedHashMap<>();
 
     /** @param unchanged the chunk that has just these entries, if there is one */
-    private record Part<K, V>(Map<K, V> entries, String carry, @Nullable Chunk<K, V> unchanged) {
+    private record Part<K, V>(
+            Map<K, V> entries, String carry, @Nullable Chunk<K, V> unchanged) {
         Part<K, V> with(Map<K, V> more) {
             Map<K, V> all = new LinkedHashMap<>(entries);
             all.putAll(more);

@@ -1,7 +1,7 @@
 package io.tidemark.coordination.broker;
 
-import io.tidemark.model.StorageFormat;
 import io.tidemark.coordination.zookeeper.Decoded;
+import io.tidemark.model.StorageFormat;
 import java.util.Map;
 import java.util.Optional;
 

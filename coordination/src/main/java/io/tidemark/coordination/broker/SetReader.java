@@ -130,7 +130,8 @@ final class SetReader<K, V> {
             served.forEach(waiter -> waiter.accept(current()));
         } else {
             ChunkList.decode(root.data())
-                    .ifPresentOrElse(sizes -> new Fetch(root, sizes, served).start(), () -> adopt(inRoot(root), served));
+                    .ifPresentOrElse(
+                            sizes -> new Fetch(root, sizes, served).start(), () -> adopt(inRoot(root), served));
         }
     }
 
@@ -146,8 +147,9 @@ final class SetReader<K, V> {
     }
 
     private void adopt(Content<K, V> content, List<Consumer<Optional<Content<K, V>>>> served) {
-        boolean isKnownDamage =
-                current != null && !content.problem().isEmpty() && content.problem().equals(current.problem());
+        boolean isKnownDamage = current != null
+                && !content.problem().isEmpty()
+                && content.problem().equals(current.problem());
         current = content;
         overtaken = 0;
         if (!isKnownDamage) {

@@ -73,8 +73,8 @@ sealed interface SetWrite<K, V> {
         if (exceeds(kind.size(after), kind.size(before.entries()), spec.max())) {
             return new Refused<>(
                     ErrorCode.POLICY_VIOLATION,
-                    "a cluster can have at most " + spec.max() + " " + spec.noun() + ", and this change would result in "
-                            + kind.size(after));
+                    "a cluster can have at most " + spec.max() + " " + spec.noun()
+                            + ", and this change would result in " + kind.size(after));
         }
         if (format < StorageFormat.LARGE_TOPICS) {
             return inOneNode(kind, before, after, format);
@@ -101,7 +101,9 @@ sealed interface SetWrite<K, V> {
     private static <K, V> SetWrite<K, V> inOneNode(
             SetKind<K, V> kind, Content<K, V> before, Map<K, V> after, int format) {
         for (K key : after.keySet()) {
-            String tooNew = before.entries().containsKey(key) ? "" : kind.needsFormat3(key).orElse("");
+            String tooNew = before.entries().containsKey(key)
+                    ? ""
+                    : kind.needsFormat3(key).orElse("");
             if (!tooNew.isEmpty()) {
                 return new Refused<>(ErrorCode.FORMAT_TOO_OLD, ClusterFormat.tooOld(tooNew, format));
             }

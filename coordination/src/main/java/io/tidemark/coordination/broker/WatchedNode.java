@@ -1,9 +1,9 @@
 package io.tidemark.coordination.broker;
 
-import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.runtime.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

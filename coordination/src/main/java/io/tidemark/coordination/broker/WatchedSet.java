@@ -82,7 +82,10 @@ final class WatchedSet<K, V> {
      * @param edit changes the map that it is given, and nothing else: it may run more than once
      */
     <R> void change(
-            Function<Map<K, V>, R> edit, boolean validateOnly, Consumer<R> done, BiConsumer<ErrorCode, String> refused) {
+            Function<Map<K, V>, R> edit,
+            boolean validateOnly,
+            Consumer<R> done,
+            BiConsumer<ErrorCode, String> refused) {
         Function<Map<K, V>, Runnable> reporting = entries -> {
             R result = edit.apply(entries);
             return () -> done.accept(result);
@@ -109,10 +112,14 @@ final class WatchedSet<K, V> {
 
     /** Looks for chunks of a change that failed, or whose broker died. */
     private void sweep() {
-        session.children(path, ZkSession.ZkWatch.NONE, onLoop(listed -> reader.current()
-                .filter(content -> content.problem().isEmpty())
-                .filter(content -> !SetWrite.unused(namesIn(listed), content.chunks()).isEmpty())
-                .ifPresent(content -> takeTurn())));
+        session.children(
+                path,
+                ZkSession.ZkWatch.NONE,
+                onLoop(listed -> reader.current()
+                        .filter(content -> content.problem().isEmpty())
+                        .filter(content -> !SetWrite.unused(namesIn(listed), content.chunks())
+                                .isEmpty())
+                        .ifPresent(content -> takeTurn())));
     }
 
     private void next() {
@@ -161,7 +168,9 @@ final class WatchedSet<K, V> {
 
         void attempt() {
             if (++attempts > MAX_ATTEMPTS) {
-                refuse(ErrorCode.THROTTLED, "other brokers keep changing the " + kind.spec().noun() + "; try again");
+                refuse(
+                        ErrorCode.THROTTLED,
+                        "other brokers keep changing the " + kind.spec().noun() + "; try again");
             } else {
                 reader.read(content -> content.ifPresentOrElse(this::findFormat, this::unavailable));
             }
@@ -174,13 +183,15 @@ final class WatchedSet<K, V> {
                 decide(before, StorageFormat.LARGE_TOPICS);
             } else {
                 ClusterFormat.read(
-                        session, onLoop(format -> format.ifPresentOrElse(found -> decide(before, found), this::unavailable)));
+                        session,
+                        onLoop(format -> format.ifPresentOrElse(found -> decide(before, found), this::unavailable)));
             }
         }
 
         private void decide(Content<K, V> before, int format) {
             Map<K, V> after = new LinkedHashMap<>(before.entries());
-            successes = changes.stream().map(change -> change.edit().apply(after)).toList();
+            successes =
+                    changes.stream().map(change -> change.edit().apply(after)).toList();
             SetWrite<K, V> write =
                     SetWrite.of(kind, before, after, format, () -> ChunkList.name(session.sessionId(), ++chunksNamed));
             if (write instanceof SetWrite.Nodes<K, V> nodes) {
@@ -234,7 +245,8 @@ final class WatchedSet<K, V> {
         private void commit(Content<K, V> before, SetWrite.Nodes<K, V> nodes) {
             session.children(path, ZkSession.ZkWatch.NONE, onLoop(listed -> {
                 if (WatchedNode.isConclusive(listed)) {
-                    session.multi(nodes.commit(path, before, namesIn(listed)), onLoop(result -> committed(nodes, result)));
+                    session.multi(
+                            nodes.commit(path, before, namesIn(listed)), onLoop(result -> committed(nodes, result)));
                 } else {
                     unavailable();
                 }
@@ -256,7 +268,9 @@ final class WatchedSet<K, V> {
         }
 
         void unavailable() {
-            refuse(ErrorCode.BROKER_NOT_AVAILABLE, "cannot reach the " + kind.spec().noun() + " in ZooKeeper");
+            refuse(
+                    ErrorCode.BROKER_NOT_AVAILABLE,
+                    "cannot reach the " + kind.spec().noun() + " in ZooKeeper");
         }
 
         private void succeed() {

@@ -1,7 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
-import java.util.function.Function;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**

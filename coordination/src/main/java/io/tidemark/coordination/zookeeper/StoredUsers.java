@@ -1,8 +1,5 @@
 package io.tidemark.coordination.zookeeper;
 
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
-import java.util.Collection;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
@@ -17,11 +14,14 @@ import io.tidemark.wire.store.v1.StoredUser;
 import io.tidemark.wire.store.v1.UsersNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@link ZkPaths#USERS} or of its chunks. Immutable. A credential that this version cannot use authenticates nobody, and
@@ -76,11 +76,17 @@ public final class StoredUsers {
     public Map<Optional<String>, StoredUsers> split() {
         Map<Optional<String>, StoredUsers> parts = new LinkedHashMap<>();
         if (!node.getDecoyKey().isEmpty()) {
-            parts.put(Optional.empty(), new StoredUsers(NONE.node.toBuilder().setDecoyKey(node.getDecoyKey()).build()));
+            parts.put(
+                    Optional.empty(),
+                    new StoredUsers(NONE.node.toBuilder()
+                            .setDecoyKey(node.getDecoyKey())
+                            .build()));
         }
         node.getUsersMap()
-                .forEach((name, user) ->
-                        parts.put(Optional.of(name), new StoredUsers(NONE.node.toBuilder().putUsers(name, user).build())));
+                .forEach((name, user) -> parts.put(
+                        Optional.of(name),
+                        new StoredUsers(
+                                NONE.node.toBuilder().putUsers(name, user).build())));
         return parts;
     }
 

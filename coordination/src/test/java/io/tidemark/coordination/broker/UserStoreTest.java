@@ -135,7 +135,8 @@ final class UserStoreTest {
         assertThat(restarted.list()).hasSize(1_001).isEqualTo(two.known.list());
         assertThat(restarted.decoy("nobody", SCRAM_SHA_256).salt()).isEqualTo(decoy);
         assertThat(ensemble.tree().contents().values())
-                .allSatisfy(text -> assertThat(StoredUsers.redact(text)).doesNotContainPattern("[A-Za-z+/][A-Za-z0-9+/]{30}"));
+                .allSatisfy(text ->
+                        assertThat(StoredUsers.redact(text)).doesNotContainPattern("[A-Za-z+/][A-Za-z0-9+/]{30}"));
     }
 
     @ParameterizedTest

@@ -126,7 +126,8 @@ final class WatchedSetTest {
 
     private void assertNoLeftovers() {
         assertThat(chunks()).hasSameSizeAs(ChunkList.decode(root()).orElseThrow());
-        assertThat(ensemble.tree().children(ZkPaths.writers(ZkPaths.ACLS)).value()).isEmpty();
+        assertThat(ensemble.tree().children(ZkPaths.writers(ZkPaths.ACLS)).value())
+                .isEmpty();
     }
 
     @Test
@@ -203,7 +204,8 @@ final class WatchedSetTest {
     @Test
     void shouldRefuseOnlyTheChangesOfABatchThatBreakARule() {
         Formats.set(ensemble, 2);
-        Acl withHost = new Acl(Acl.Permission.DENY, "app", Access.toTopic(Access.Operation.READ, "t"), false, "10.0.0.1");
+        Acl withHost =
+                new Acl(Acl.Permission.DENY, "app", Access.toTopic(Access.Operation.READ, "t"), false, "10.0.0.1");
         List<ErrorCode> errors = new ArrayList<>();
 
         List.of(acls("a", 1), List.of(withHost), acls("c", 1)).forEach(acls -> one.begin(acls, NONE, errors::add));
@@ -250,7 +252,10 @@ final class WatchedSetTest {
         one.begin(bulk(), NONE, error -> {});
         runUntil(() -> chunks().size() > 2);
 
-        String staged = chunks().keySet().stream().filter(path -> !old.contains(path)).findFirst().orElseThrow();
+        String staged = chunks().keySet().stream()
+                .filter(path -> !old.contains(path))
+                .findFirst()
+                .orElseThrow();
         ensemble.tree().delete(0, staged, ZkSession.ANY_VERSION);
         loops.runAll();
 
@@ -262,7 +267,11 @@ final class WatchedSetTest {
     void shouldNotWaitForEverForABrokerThatHangsInItsTurn() {
         one.alter(NONE, NONE);
         ensemble.tree()
-                .create(two.session.sessionId(), ZkPaths.writers(ZkPaths.ACLS) + "/1-f", "", ZkSession.CreateMode.EPHEMERAL);
+                .create(
+                        two.session.sessionId(),
+                        ZkPaths.writers(ZkPaths.ACLS) + "/1-f",
+                        "",
+                        ZkSession.CreateMode.EPHEMERAL);
         List<ErrorCode> errors = new ArrayList<>();
 
         one.begin(acls("t", 1), NONE, errors::add);
@@ -344,7 +353,8 @@ final class WatchedSetTest {
         one.alter(acls("base", 250), NONE);
         Set<Acl> confirmed = new HashSet<>();
         List<ErrorCode> errors = new ArrayList<>();
-        brokers.forEach(broker -> broker.onChange = acls -> assertThat(acls.size() % 50).isZero());
+        brokers.forEach(
+                broker -> broker.onChange = acls -> assertThat(acls.size() % 50).isZero());
         brokers.forEach(broker -> broker.sizesSeen.clear());
 
         for (int change = 0; change < 150; change++) {

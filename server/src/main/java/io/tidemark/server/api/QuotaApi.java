@@ -66,7 +66,11 @@ public final class QuotaApi {
                 return;
             }
             details.put("previous", QuotaKey.byName(before.values()));
-            LOG.info("{} changed the quotas of {} to {}", caller.principal(), change.entity(), QuotaKey.byName(after.values()));
+            LOG.info(
+                    "{} changed the quotas of {} to {}",
+                    caller.principal(),
+                    change.entity(),
+                    QuotaKey.byName(after.values()));
         }
         caller.audit().change("AlterQuota", "quota:" + change.entity(), outcome.error(), details);
     }

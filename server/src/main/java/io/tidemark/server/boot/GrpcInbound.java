@@ -1,6 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.server.api.AclApi;
@@ -13,6 +12,7 @@ import io.tidemark.server.broker.RequestPorts;
 import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.broker.Transport;
 import io.tidemark.server.grpc.control.BrokerCommandService;
+import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.peer.GrpcControllerChannel;
 import io.tidemark.server.peer.GrpcLeaderRoute;
 import io.tidemark.server.peer.GrpcPinger;
@@ -44,7 +44,11 @@ final class GrpcInbound implements Transport.Inbound {
         this.outbound = outbound;
         acls = host.security().watchAcls(host.zooKeeper().access());
         users = SaslUsers.watch(host.config(), host.runtime(), host.zooKeeper().access());
-        CapacityMeters.ofAclsAndUsers(host.runtime().registry(), host.metadata()::view, () -> host.security().policy().acls().size(), users::count);
+        CapacityMeters.ofAclsAndUsers(
+                host.runtime().registry(),
+                host.metadata()::view,
+                () -> host.security().policy().acls().size(),
+                users::count);
         quotas = ClusterQuotas.watch(host.runtime().registry(), host.zooKeeper().access());
         leader = new LocalLeader(broker.replication().deletions()::delete);
         lags = new GroupLags(host, broker, outbound.connections());

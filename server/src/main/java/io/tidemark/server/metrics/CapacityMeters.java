@@ -2,12 +2,12 @@ package io.tidemark.server.metrics;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.coordination.broker.AclStore;
+import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.coordination.cluster.ClusterLimit;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.ClusterUsage;
 import io.tidemark.core.log.LogRegistry;
-import io.tidemark.coordination.broker.AclStore;
-import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.model.PartitionState;
 import io.tidemark.server.metadata.ClusterView;
 import java.lang.ref.WeakReference;
@@ -70,7 +70,8 @@ public final class CapacityMeters {
                 .filter(state -> state.isReplica(brokerId));
     }
 
-    private static void register(MeterRegistry registry, String resource, Supplier<Number> limit, Supplier<Number> used) {
+    private static void register(
+            MeterRegistry registry, String resource, Supplier<Number> limit, Supplier<Number> used) {
         Gauge.builder("tidemark.capacity.used", used)
                 .description("amount of a limited resource in use")
                 .tag("resource", resource)
