@@ -12,7 +12,8 @@
       <maxFileSize>20MB</maxFileSize>
     </triggeringPolicy>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level [%thread] %logger{30} %msg%n</pattern>
+      <!-- At DEBUG, gRPC logs the headers of each call, and so its bearer token. -->
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level [%thread] %logger{30} %replace(%msg){'\bBearer [\w.~+/=-]{20,}','Bearer [redacted]'}%n</pattern>
     </encoder>
   </appender>
   <logger name="org.apache.zookeeper" level="WARN"/>

@@ -37,6 +37,7 @@ public final class FindingsMapper {
             case COORDINATOR_UNAVAILABLE -> FindingKind.FINDING_KIND_COORDINATOR_UNAVAILABLE;
             case WEAK_INTERNAL_TOPIC -> FindingKind.FINDING_KIND_WEAK_INTERNAL_TOPIC;
             case REPLACED_INTERNAL_TOPIC -> FindingKind.FINDING_KIND_REPLACED_INTERNAL_TOPIC;
+            case TOKEN_KEYS_UNAVAILABLE -> FindingKind.FINDING_KIND_TOKEN_KEYS_UNAVAILABLE;
             case OTHER -> FindingKind.FINDING_KIND_UNSPECIFIED;
         };
     }
@@ -49,6 +50,7 @@ public final class FindingsMapper {
             case FINDING_KIND_COORDINATOR_UNAVAILABLE -> Finding.Kind.COORDINATOR_UNAVAILABLE;
             case FINDING_KIND_WEAK_INTERNAL_TOPIC -> Finding.Kind.WEAK_INTERNAL_TOPIC;
             case FINDING_KIND_REPLACED_INTERNAL_TOPIC -> Finding.Kind.REPLACED_INTERNAL_TOPIC;
+            case FINDING_KIND_TOKEN_KEYS_UNAVAILABLE -> Finding.Kind.TOKEN_KEYS_UNAVAILABLE;
             case FINDING_KIND_UNSPECIFIED, UNRECOGNIZED -> Finding.Kind.OTHER;
         };
     }

@@ -22,6 +22,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** A new internal topic has taken the place of one whose logs are still on the brokers' disks. */
         REPLACED_INTERNAL_TOPIC,
         /** A kind that only a later version knows. */
-        OTHER
+        OTHER,
+        /** It cannot fetch the public keys of an issuer of tokens. */
+        TOKEN_KEYS_UNAVAILABLE
     }
 }

@@ -86,6 +86,7 @@ public final class BrokerConfig {
     private void checkSecurity(List<String> errors) {
         try {
             KafkaKeys.read(config, security());
+            sasl();
         } catch (IllegalArgumentException e) {
             errors.add(String.valueOf(e.getMessage()));
         }
@@ -148,6 +149,11 @@ public final class BrokerConfig {
     /** The listener for Kafka's clients. */
     public KafkaConfig kafka() {
         return KafkaKeys.read(config, security());
+    }
+
+    /** Bearer tokens and re-authentication. */
+    public SaslConfig sasl() {
+        return SaslKeys.read(config, kafka().saslMechanisms());
     }
 
     /** The group coordinator. */

@@ -319,7 +319,8 @@ final class BrokerKeys {
                     CONTROLLED_SHUTDOWN_RETRY_BACKOFF,
                     FILE_FAULTS,
                     HOLD_UNFORCED_WRITES))
-            .with(TopicKeys.brokerKeys());
+            .with(TopicKeys.brokerKeys())
+            .with(SaslKeys.ALL);
 
     private BrokerKeys() {}
 

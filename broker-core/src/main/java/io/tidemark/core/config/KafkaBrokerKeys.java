@@ -32,6 +32,12 @@ final class KafkaBrokerKeys {
             "TLS 1.3 and 1.2 are offered with the default cipher suites; remove the key if that is enough";
     private static final String ZOOKEEPER_TLS = "use PEM files in zookeeper.tls.cert.file and tls.ca.file";
     private static final String USERS = "use SCRAM or PLAIN, and create users with \"tidemark user\"";
+    private static final String TOKENS = "set sasl.oauthbearer.jwks.endpoint.url";
+
+    /** Kafka's own classes for tokens, whose work is built in. */
+    private static final String KAFKAS_OAUTH = "org\\.apache\\.kafka\\.common\\.security\\.oauthbearer\\."
+            + "((secured\\.)?OAuthBearerValidatorCallbackHandler|OAuthBearerLoginModule\\s[^;]*;)";
+
     private static final String KRAFT = "there is no KRaft mode; use zookeeper.connect";
     private static final String ACLS = "use acl.enable=true and \"tidemark acl\"";
     private static final String NO_TIERS = "there is no tiered storage";
@@ -80,11 +86,8 @@ final class KafkaBrokerKeys {
                 "DEFAULT|.*\\.DefaultKafkaPrincipalBuilder",
                 "a principal is a SASL user's name, or comes from a certificate by ssl.principal.mapping.rules",
                 "principal.builder.class sasl.kerberos.principal.to.local.rules");
-        refused("", USERS, """
-                sasl.jaas.config sasl.server.callback.handler.class sasl.kerberos.service.name sasl.oauthbearer.jwks.endpoint.url
-                sasl.oauthbearer.expected.audience sasl.oauthbearer.expected.issuer delegation.token.secret.key
-                delegation.token.master.key""");
-        refused("0", "SASL sessions do not expire", "connections.max.reauth.ms");
+        refused("", USERS, "sasl.kerberos.service.name delegation.token.secret.key delegation.token.master.key");
+        refused(KAFKAS_OAUTH, USERS + "; for tokens, " + TOKENS, "sasl.jaas.config sasl.server.callback.handler.class");
         refused(
                 "",
                 "listeners have no settings of their own; for TLS, " + PEM + "; for SASL, " + USERS,
@@ -156,11 +159,11 @@ final class KafkaBrokerKeys {
                 quota.window.num quota.window.size.seconds controller.quota.window.num controller.quota.window.size.seconds
                 replication.quota.window.num replication.quota.window.size.seconds alter.log.dirs.replication.quota.window.num
                 alter.log.dirs.replication.quota.window.size.seconds""");
-        ignored("there is no Kerberos, OAuth or delegation token", """
+        ignored("ACLs decide what a token's principal may do", "sasl.oauthbearer.scope.claim.name");
+        ignored("brokers need no token", "sasl.oauthbearer.token.endpoint.url");
+        ignored("there is no Kerberos or delegation token", """
                 sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter
-                sasl.kerberos.ticket.renew.window.factor sasl.oauthbearer.clock.skew.seconds sasl.oauthbearer.jwks.endpoint.refresh.ms
-                sasl.oauthbearer.jwks.endpoint.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms
-                sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url
+                sasl.kerberos.ticket.renew.window.factor
                 delegation.token.expiry.check.interval.ms delegation.token.expiry.time.ms delegation.token.max.lifetime.ms""");
         ignored("there is no KRaft mode", """
                 broker.heartbeat.interval.ms broker.session.timeout.ms initial.broker.registration.timeout.ms early.start.listeners

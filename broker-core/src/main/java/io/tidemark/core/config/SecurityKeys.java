@@ -155,7 +155,7 @@ final class SecurityKeys {
         }
     }
 
-    private static ConfigKey<Optional<Path>> file(String name) {
+    static ConfigKey<Optional<Path>> file(String name) {
         return ConfigKey.of(name, "path", text -> text.isEmpty() ? Optional.<Path>empty() : Optional.of(Path.of(text)))
                 .withDefault("");
     }

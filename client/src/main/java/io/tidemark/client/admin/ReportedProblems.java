@@ -39,6 +39,7 @@ final class ReportedProblems {
             case COORDINATOR_UNAVAILABLE -> ClusterHealth.Kind.COORDINATOR_UNAVAILABLE;
             case WEAK_INTERNAL_TOPIC -> ClusterHealth.Kind.WEAK_INTERNAL_TOPIC;
             case REPLACED_INTERNAL_TOPIC -> ClusterHealth.Kind.REPLACED_INTERNAL_TOPIC;
+            case TOKEN_KEYS_UNAVAILABLE -> ClusterHealth.Kind.TOKEN_KEYS_UNAVAILABLE;
             case OTHER -> ClusterHealth.Kind.OTHER;
         };
     }

@@ -83,8 +83,8 @@ final class KafkaEndpoint {
     }
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
-    private List<SaslMechanism> saslMechanisms() {
-        return components.users().mechanisms(config.kafka().saslMechanisms());
+    private List<SaslMechanism> saslMechanisms() throws IOException {
+        return components.users().mechanisms(config.kafka().saslMechanisms(), config.sasl(), security.verifiers());
     }
 
     private KafkaContext context(RequestLayer requests) {
@@ -110,7 +110,7 @@ final class KafkaEndpoint {
                 runtime.storageFailures()::isTripped);
     }
 
-    private KafkaSecurity security() {
+    private KafkaSecurity security() throws IOException {
         KafkaConfig.Protocol protocol = config.kafka().protocol();
         Refusals refusals = refusals();
         Optional<Supplier<Credentials>> own = protocol.usesTls() ? security.credentials() : Optional.empty();

@@ -83,6 +83,7 @@ final class Listeners {
                 components.requests().meters(),
                 runtime.storageFailures()::isTripped);
         health = host.telemetry().health();
+        components.broker().health().add(host.security().verifiers());
         plainAccess = plainAccess(host, components.broker().identity().clusterId());
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         plain = plainService(runtime, clients);
@@ -94,7 +95,7 @@ final class Listeners {
                                 config.peerListener().bind(),
                                 messageLimits(config))
                         .withThreads(runtime.threadCounts().network()),
-                forClients(host, clients).auditedIn(host.security().audit()),
+                forClients(host, clients).auditedIn(host.security().audit()).withTokens(host.security().clientTokens()),
                 forPeers(host, components.peers(), clients)
                         .auditedIn(host.security().audit()),
                 health,

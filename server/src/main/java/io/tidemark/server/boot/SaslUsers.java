@@ -1,5 +1,9 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.oauth.TokenVerifiers;
+import io.tidemark.core.config.SaslConfig;
+import java.util.ArrayList;
+import java.io.IOException;
 import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.config.BrokerConfig;
@@ -66,9 +70,16 @@ final class SaslUsers {
         return new UserApi(store::alter, () -> users.list(), policy);
     }
 
-    List<SaslMechanism> mechanisms(List<String> names) {
+    List<SaslMechanism> mechanisms(List<String> names, SaslConfig sasl, TokenVerifiers verifiers) throws IOException {
         SaslMechanisms all = SaslMechanisms.start(
                 () -> users, randomness, Runtime.getRuntime().availableProcessors());
-        return names.stream().map(all::named).toList();
+        List<SaslMechanism> offered = new ArrayList<>();
+        for (String name : names) {
+            SaslMechanism mechanism = name.equals(SaslConfig.OAUTHBEARER)
+                    ? SaslMechanisms.ofTokens(verifiers.open(sasl.oauth().orElseThrow()))
+                    : all.named(name);
+            offered.add(SaslMechanisms.limited(mechanism, sasl.maxSession()));
+        }
+        return offered;
     }
 }

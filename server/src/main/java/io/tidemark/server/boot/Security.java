@@ -1,5 +1,12 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.security.CertificateJudge;
+import io.tidemark.server.oauth.TokenVerifiers;
+import io.tidemark.server.oauth.TokenVerifier;
+import io.tidemark.server.grpc.BearerTokens;
+import io.tidemark.core.config.OAuthConfig;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.core.config.BrokerConfig;
@@ -29,12 +36,15 @@ import java.util.stream.Stream;
 
 /** This broker's credentials and the cluster's ACLs, both kept current until the runtime and the session close. */
 final class Security {
+    private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final Duration ACL_TIMEOUT = Duration.ofSeconds(60);
 
     private final SecurityConfig config;
     private final BrokerRuntime runtime;
     private final AuditSink audit;
     private final Optional<BrokerCredentials> credentials;
+    private final TokenVerifiers verifiers;
+    private final Optional<TokenVerifier> clientVerifier;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
     private volatile IntSupplier unreadableAcls = () -> 0;
@@ -45,16 +55,35 @@ final class Security {
         this.runtime = runtime;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
         this.credentials = readFiles(broker);
+        this.verifiers = new TokenVerifiers(runtime.scheduler(), runtime.clock(), runtime.registry());
+        this.clientVerifier = openVerifier(broker.sasl().oauth());
         credentials.ifPresent(own -> {
             own.meter(runtime.registry());
             runtime.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
         });
     }
 
+    private Optional<TokenVerifier> openVerifier(Optional<OAuthConfig> oauth) throws StartFailure {
+        if (oauth.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!config.mutual()) {
+            LOG.warn("gRPC clients need no token: security.protocol is not mtls");
+        }
+        try {
+            return Optional.of(verifiers.open(oauth.get()));
+        } catch (IOException e) {
+            throw new StartFailure(ExitStatus.CONFIGURATION, "cannot use TLS: " + e.getMessage());
+        }
+    }
+
     /** Those for ZooKeeper too, whose client would only try in vain. */
     static Optional<BrokerCredentials> readFiles(BrokerConfig broker) throws StartFailure {
         SecurityConfig config = broker.security();
         try {
+            if (broker.sasl().oauth().isPresent()) {
+                TokenVerifiers.checkFiles(broker.sasl().oauth().get());
+            }
             if (config.zooKeeperTls().isPresent()) {
                 Credentials.read(config.zooKeeperTls().get()).checkDates();
             }
@@ -109,8 +138,21 @@ final class Security {
 
     Optional<ListenerGuard> clientGuard() {
         return credentials.map(own -> config.mutual()
-                ? ListenerGuard.ofClients(own, config.certificateNames(), this::policy, refusals("clients"))
+                ? ListenerGuard.ofClients(own, config.certificateNames(), this::policy, refusals("clients"), clientVerifier.isPresent())
                 : ListenerGuard.ofAnonymousClients(own, refusals("clients")));
+    }
+
+    /** Empty if the gRPC listener for clients has no issuer of tokens. */
+    Optional<BearerTokens> clientTokens() {
+        return clientVerifier.map(verifier -> {
+            Refusals refusals = refusals("clients");
+            return new BearerTokens(
+                    verifier, bearer -> CertificateJudge.client(bearer, this::policy, refusals), refusals, runtime.scheduler());
+        });
+    }
+
+    TokenVerifiers verifiers() {
+        return verifiers;
     }
 
     Optional<ListenerGuard> peerGuard() {

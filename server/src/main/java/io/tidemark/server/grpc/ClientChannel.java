@@ -1,5 +1,8 @@
 package io.tidemark.server.grpc;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.concurrent.RejectedExecutionException;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.time.Duration;
@@ -9,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** One connection of the gRPC listener for clients, as its calls see it. Thread-safe. */
 final class ClientChannel {
     static final Attributes.Key<ClientChannel> KEY = Attributes.Key.create("tidemark-channel");
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
 
     private final Channel channel;
     private int openCalls;
@@ -31,10 +36,17 @@ final class ClientChannel {
         Admission.of(channel).setBusy(openCalls > 0);
     }
 
-    /** Runs the task on the connection's loop, unless that has stopped. */
+    /** Runs the task on the connection's event loop. */
+    void onLoop(Runnable task) {
+        later(Duration.ZERO, task);
+    }
+
+    /** The same after a delay. */
     void later(Duration delay, Runnable task) {
-        if (!channel.eventLoop().isShuttingDown()) {
+        try {
             var unused = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("dropped a task of a connection whose listener has stopped", e);
         }
     }
 

@@ -84,7 +84,7 @@ public final class Errors {
         return status(Code.DEADLINE_EXCEEDED, ErrorCode.REQUEST_TIMED_OUT, message);
     }
 
-    /** The connection's certificate is not accepted. */
+    /** The connection's certificate or the call's token is not accepted. */
     static StatusRuntimeException unauthenticated(String why) {
         return status(Code.UNAUTHENTICATED, ErrorCode.AUTHENTICATION_FAILED, why);
     }
@@ -101,10 +101,20 @@ public final class Errors {
 
     /** The listener stops before it has responded to a request that it took, which may or may not take effect. */
     public static StatusRuntimeException stoppedInDoubt() {
+        return inDoubt("the broker is stopping");
+    }
+
+    /** A call ends although the requests that have no response may or may not take effect. */
+    static StatusRuntimeException inDoubt(String why) {
         ErrorInfo info = info(ErrorCode.REQUEST_TIMED_OUT)
                 .putMetadata("outcome", "unknown")
                 .build();
-        return status(Code.UNAVAILABLE, "the broker is stopping; the outcome is unknown", info);
+        return status(Code.UNAVAILABLE, why + "; the outcome is unknown", info);
+    }
+
+    /** A call ends whose requests without a response had no effect, and a new call may succeed. */
+    static StatusRuntimeException tryAgain(String why) {
+        return status(Code.UNAVAILABLE, ErrorCode.BROKER_NOT_AVAILABLE, why);
     }
 
     /** A request that {@code server.api} ended without a response. */

@@ -54,6 +54,7 @@ final class GrpcListener {
      * @param maxMessageBytes of one received message
      * @param guard empty for plaintext
      * @param limits of what callers use; empty for peers
+     * @param tokens empty if it ignores them
      */
     record Spec(
             String name,
@@ -63,7 +64,8 @@ final class GrpcListener {
             int windowBytes,
             Optional<ListenerGuard> guard,
             Optional<ClientLimits> limits,
-            AuditSink audit) {}
+            AuditSink audit,
+            Optional<BearerTokens> tokens) {}
 
     private GrpcListener(Spec spec, List<BindableService> services) {
         this.spec = spec;
@@ -164,6 +166,7 @@ final class GrpcListener {
         spec.limits().ifPresent(limits -> limits.limit(builder));
         builder.withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark());
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
+        spec.tokens().ifPresent(tokens -> tokens.guard(builder));
         builder.intercept(calls).intercept(FramerAllocator.INTERCEPTOR);
         for (BindableService service : services) {
             ServerServiceDefinition bound = service.bindService();

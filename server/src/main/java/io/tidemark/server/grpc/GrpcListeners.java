@@ -28,20 +28,22 @@ public final class GrpcListeners {
      * @param context that the services were given
      * @param guard empty for plaintext
      * @param limits of what callers use; empty for peers
+     * @param tokens empty if it ignores them
      */
     public record Services(
             List<BindableService> services,
             StreamContext context,
             Optional<ListenerGuard> guard,
             Optional<ClientLimits> limits,
-            AuditSink audit) {
-        /** Without an audit log. */
+            AuditSink audit,
+            Optional<BearerTokens> tokens) {
+        /** Without an audit log and tokens. */
         public Services(
                 List<BindableService> services,
                 StreamContext context,
                 Optional<ListenerGuard> guard,
                 Optional<ClientLimits> limits) {
-            this(services, context, guard, limits, AuditSink.NONE);
+            this(services, context, guard, limits, AuditSink.NONE, Optional.empty());
         }
 
         /** Without limits. */
@@ -54,13 +56,18 @@ public final class GrpcListeners {
             this(services, context, Optional.empty());
         }
 
+        /** The same, where a call's token names its caller. */
+        public Services withTokens(Optional<BearerTokens> accepted) {
+            return new Services(services, context, guard, limits, audit, accepted);
+        }
+
         public Services {
             services = List.copyOf(services);
         }
 
         /** The same, with that audit log. */
         public Services auditedIn(AuditSink sink) {
-            return new Services(services, context, guard, limits, sink);
+            return new Services(services, context, guard, limits, sink, tokens);
         }
     }
 
@@ -84,7 +91,8 @@ public final class GrpcListeners {
                         settings.flowControlWindowBytes(),
                         peers.guard(),
                         peers.limits(),
-                        peers.audit()),
+                        peers.audit(),
+ peers.tokens()),
                 withHealth(peers, health));
         GrpcListener clientListener;
         try {
@@ -97,7 +105,8 @@ public final class GrpcListeners {
                             settings.flowControlWindowBytes(),
                             clients.guard(),
                             clients.limits(),
-                            clients.audit()),
+                            clients.audit(),
+ clients.tokens()),
                     withHealth(clients, health));
         } catch (IOException e) {
             peerListener.stop(peers.context().streams(), Duration.ZERO);

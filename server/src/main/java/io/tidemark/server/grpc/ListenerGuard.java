@@ -34,13 +34,17 @@ public final class ListenerGuard {
                 AccessRules.ofClients());
     }
 
-    /** Certificates are judged right after the handshake: a status can say what is wrong, and a TLS alert cannot. */
+    /**
+     * Certificates are judged right after the handshake: a status can say what is wrong, and a TLS alert cannot.
+     *
+     * @param tokenSuffices whether the listener has {@link BearerTokens}
+     */
     public static ListenerGuard ofClients(
-            Supplier<Credentials> own, CertificateNames names, Supplier<AclPolicy> policy, Refusals refusals) {
+            Supplier<Credentials> own, CertificateNames names, Supplier<AclPolicy> policy, Refusals refusals, boolean tokenSuffices) {
         CertificateJudge judge = CertificateJudge.ofClients(own, names, policy, refusals);
         return new ListenerGuard(
                 TlsContext.ofListener(own, ClientAuth.OPTIONAL, shown -> {}),
-                new Authentication(judge, refusals),
+                new Authentication(judge, refusals, tokenSuffices),
                 AccessRules.ofClients());
     }
 

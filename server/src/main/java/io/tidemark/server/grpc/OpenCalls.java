@@ -57,6 +57,11 @@ final class OpenCalls implements ServerInterceptor {
         calls.forEach(call -> call.abort(Errors.stoppedInDoubt()));
     }
 
+    /** Ends one call, as this interceptor has passed it on. */
+    static void abort(ServerCall<?, ?> call, StatusRuntimeException error) {
+        ((Call<?, ?>) call).abort(error);
+    }
+
     int count() {
         return calls.size();
     }

@@ -38,6 +38,7 @@ public final class OpenStreams {
 
     public void add(OpenStream stream) {
         streams.add(stream);
+        StreamExpiry.watch(stream);
         if (finishing) {
             stream.finish(Errors.shuttingDown());
         }

@@ -36,7 +36,7 @@ final class FrameCheck {
         int length = received.getInt(at);
         int maxProduceBytes = context.limits().maxProduceBytes();
         if (login.caller() == null) {
-            checkLength(length, KafkaLimits.MAX_UNAUTHENTICATED_FRAME_BYTES, "before authentication");
+            checkLength(length, login.maxFrameBytes(), "before authentication");
         }
         checkLength(length, Math.max(maxProduceBytes, KafkaLimits.MAX_OTHER_FRAME_BYTES), "any request");
         if (login.expectsRawToken()) {

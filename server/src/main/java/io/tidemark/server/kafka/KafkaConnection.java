@@ -344,6 +344,10 @@ final class KafkaConnection {
                     token, addSlot(SaslAuthenticateMessages.API, 0, (throttleMs, reply) -> Login.rawFrame(reply)));
             return;
         }
+        if (login.isTooLateFor(apiKey, nowNs())) {
+            closeAfterResponses(Reason.AUTHENTICATION, login.expiry());
+            return;
+        }
         RequestHeader header = RequestHeader.read(frame);
         clientId = prefix(header.clientId(), MAX_CLIENT_ID_LENGTH);
         Api<?, ?> versions = ApiVersionsMessages.API;

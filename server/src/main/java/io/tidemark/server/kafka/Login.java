@@ -1,5 +1,12 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.server.kafka.Disconnects.Violation;
+import io.tidemark.server.kafka.Disconnects.Reason;
+import io.tidemark.server.kafka.sasl.Lifetime;
+import java.util.function.BiFunction;
+import java.util.OptionalLong;
+import java.util.Optional;
+import java.time.Duration;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
 import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
@@ -16,7 +23,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Who the client of one connection is, and the SASL exchange that finds it out (KIP-43, KIP-152). Confined to its loop. */
+/**
+ * Who the client of one connection is, and the SASL exchange that finds it out (KIP-43, KIP-152). A session with a lifetime is renewed
+ * by another exchange (KIP-368). Confined to its loop.
+ */
 final class Login {
     /** The same for every cause, so that a client cannot learn which users exist. */
     static final String FAILURE_TEXT = "Authentication failed: invalid user name or password";
@@ -27,6 +37,8 @@ final class Login {
     private final Function<Principal, Caller> callers;
     private @Nullable Caller caller;
     private @Nullable SaslSession session;
+    private Duration maxSession = Duration.ZERO;
+    private OptionalLong expiresNs = OptionalLong.empty();
     private boolean rawTokens;
     private boolean checking;
 
@@ -56,6 +68,30 @@ final class Login {
         return checking;
     }
 
+    /** Of a frame, while the client is not authenticated. */
+    int maxFrameBytes() {
+        return session != null && session.hasLargeMessages()
+                ? KafkaLimits.MAX_TOKEN_FRAME_BYTES
+                : KafkaLimits.MAX_UNAUTHENTICATED_FRAME_BYTES;
+    }
+
+    /**
+     * Whether the session has expired, and the request does not serve to renew it. That also holds for a client that is too old to
+     * be told of the lifetime (KAFKA-9241).
+     */
+    boolean isTooLateFor(int apiKey, long nowNs) {
+        return expiresNs.isPresent()
+                && nowNs - expiresNs.getAsLong() >= 0
+                && apiKey != SaslHandshakeMessages.API.key()
+                && apiKey != SaslAuthenticateMessages.API.key();
+    }
+
+    /** For the log. */
+    String expiry() {
+        return "the SASL session of " + Objects.requireNonNull(caller).principal()
+                + " has expired, and the client has not authenticated again";
+    }
+
     /** After SaslHandshake version 0, frames are bare tokens without a header. */
     boolean expectsRawToken() {
         return rawTokens && session != null;
@@ -64,7 +100,7 @@ final class Login {
     void handshake(SaslHandshakeMessages.Request request, Slot<SaslHandshakeMessages.Response> slot) {
         List<String> names = mechanisms.stream().map(SaslMechanism::name).toList();
         int chosen = names.indexOf(request.mechanism());
-        if (caller != null || session != null) {
+        if ((caller != null && expiresNs.isEmpty()) || session != null) {
             if (mechanisms.isEmpty()) {
                 slot.warn("the client uses SASL, but kafka.security.protocol is not SASL_SSL or SASL_PLAINTEXT");
             }
@@ -75,6 +111,7 @@ final class Login {
                     "the enabled SASL mechanisms are " + names + ", not " + request.mechanism());
         } else {
             session = mechanisms.get(chosen).start(slot.clientHost());
+            maxSession = mechanisms.get(chosen).maxSession();
             rawTokens = slot.version() == 0;
             slot.respond(new SaslHandshakeMessages.Response(KafkaError.NONE, names), ErrorCode.NONE);
         }
@@ -90,13 +127,17 @@ final class Login {
         evaluate(
                 request.authBytes(),
                 slot,
-                token -> new SaslAuthenticateMessages.Response(KafkaError.NONE, null, token, 0),
-                why -> slot.failAuthentication(failure(KafkaError.SASL_AUTHENTICATION_FAILED, FAILURE_TEXT), why));
+                (token, lifetimeMs) -> new SaslAuthenticateMessages.Response(KafkaError.NONE, null, token, lifetimeMs),
+                why -> slot.failAuthentication(
+                        failure(
+                                KafkaError.SASL_AUTHENTICATION_FAILED,
+                                why.isPublic() ? "Authentication failed: " + why.reason() : FAILURE_TEXT),
+                        why.reason()));
     }
 
     /** Bare tokens have no way to carry an error, so a failure only closes the connection. */
     void rawToken(byte[] token, Slot<byte[]> slot) {
-        evaluate(token, slot, Function.identity(), why -> slot.failAuthentication(null, why));
+        evaluate(token, slot, (bare, lifetimeMs) -> bare, why -> slot.failAuthentication(null, why.reason()));
     }
 
     static List<ByteBuffer> rawFrame(byte[] token) {
@@ -106,7 +147,9 @@ final class Login {
                 .flip());
     }
 
-    private <R> void evaluate(byte[] token, Slot<R> slot, Function<byte[], R> response, Consumer<String> fail) {
+    /** @param response of the broker's token and the session's lifetime in milliseconds, or 0 */
+    private <R> void evaluate(
+            byte[] token, Slot<R> slot, BiFunction<byte[], Long, R> response, Consumer<SaslStep.Failure> fail) {
         SaslSession current = Objects.requireNonNull(session);
         checking = true;
         slot.cancelOnClose(current::cancel);
@@ -115,19 +158,43 @@ final class Login {
                 step -> slot.onLoop(() -> {
                     checking = false;
                     if (step instanceof SaslStep.Challenge challenge) {
-                        slot.respond(response.apply(challenge.token()), ErrorCode.NONE);
+                        slot.respond(response.apply(challenge.token(), 0L), ErrorCode.NONE);
                     } else if (step instanceof SaslStep.Failure failure) {
-                        fail.accept(failure.reason());
-                    } else if (step instanceof SaslStep.Success success
-                            && !success.principal().isBroker()) {
-                        caller = callers.apply(success.principal());
-                        session = null;
-                        slot.respond(response.apply(success.token()), ErrorCode.NONE);
-                    } else {
-                        // Brokers are exempt from ACLs, so only a certificate may prove such a name.
-                        fail.accept("a SASL user may not have a broker's name");
+                        fail.accept(failure);
+                    } else if (step instanceof SaslStep.Busy busy) {
+                        throw new Violation(Reason.UNAVAILABLE, busy.reason());
+                    } else if (step instanceof SaslStep.Success success) {
+                        objection(success.principal())
+                                .ifPresentOrElse(
+                                        fail,
+                                        () -> slot.respond(
+                                                response.apply(success.token(), begin(success, slot.nowNs())),
+                                                ErrorCode.NONE));
                     }
                 }));
+    }
+
+    private Optional<SaslStep.Failure> objection(Principal proven) {
+        if (proven.isBroker()) {
+            // Brokers are exempt from ACLs, so only a certificate may prove such a name.
+            return Optional.of(new SaslStep.Failure("a SASL user may not have a broker's name"));
+        }
+        if (caller != null && !caller.principal().equals(proven)) {
+            return Optional.of(new SaslStep.Failure(
+                    "re-authentication cannot change the principal from " + caller.principal() + " to " + proven, true));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the lifetime that the client is told, in milliseconds; 0 if the session has no end. */
+    private long begin(SaslStep.Success success, long nowNs) {
+        Optional<Lifetime> lifetime = Lifetime.of(success.lifetime(), maxSession);
+        caller = callers.apply(success.principal());
+        session = null;
+        expiresNs = lifetime.isPresent()
+                ? OptionalLong.of(nowNs + lifetime.get().enforced().toNanos())
+                : OptionalLong.empty();
+        return lifetime.map(limited -> limited.announced().toMillis()).orElse(0L);
     }
 
     /** As in Kafka, a client that is authenticated already keeps its connection. */

@@ -166,6 +166,10 @@ final class Slot<R> implements Exchange<R> {
         return kind == Throttle.Kind.FETCH;
     }
 
+    long nowNs() {
+        return meter.nowNs();
+    }
+
     void onLoop(Runnable task) {
         connection.onLoop(task);
     }

@@ -50,6 +50,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
     private final OpenPublishes publishing;
     private final long begunAtNs;
     private final Runnable readOn;
+    private volatile boolean expired;
 
     private final Object lock = new Object();
     private final PublishedSoFar published = new PublishedSoFar();
@@ -229,6 +230,12 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
         proceed();
     }
 
+    @Override
+    public void expire() {
+        expired = true;
+        finish(null);
+    }
+
     /** Ends the stream, if nothing is open and nothing will come; reads on else. */
     private void proceed() {
         boolean whole;
@@ -241,6 +248,8 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
             pull();
         } else if (whole) {
             succeed();
+        } else if (expired) {
+            fail(Plain.Failure.write(ErrorCode.BROKER_NOT_AVAILABLE, TOKEN_EXPIRED, ""));
         } else {
             fail(Plain.Failure.write(ErrorCode.BROKER_SHUTTING_DOWN, "the broker is stopping", ""));
         }

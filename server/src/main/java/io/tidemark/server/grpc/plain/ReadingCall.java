@@ -148,6 +148,11 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
         }));
     }
 
+    @Override
+    public void expire() {
+        loop.execute(() -> refuse(ErrorCode.BROKER_NOT_AVAILABLE, TOKEN_EXPIRED));
+    }
+
     private void take(Q message) {
         if (ended) {
             return;

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.sasl;
 
+import io.tidemark.server.security.LoginQueue;
 import io.tidemark.runtime.Cancellable;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -8,10 +9,10 @@ import java.util.function.Consumer;
 final class PlainSession implements SaslSession {
     private final String clientHost;
     private final Passwords passwords;
-    private final PasswordQueue queue;
+    private final LoginQueue queue;
     private Cancellable waiting = () -> {};
 
-    PlainSession(String clientHost, Passwords passwords, PasswordQueue queue) {
+    PlainSession(String clientHost, Passwords passwords, LoginQueue queue) {
         this.clientHost = clientHost;
         this.passwords = passwords;
         this.queue = queue;

@@ -1,5 +1,9 @@
 package io.tidemark.server.kafka.sasl;
 
+import io.tidemark.server.security.LoginQueue;
+import io.tidemark.server.oauth.TokenVerifier;
+import io.tidemark.core.config.SaslConfig;
+import java.time.Duration;
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.runtime.internal.NamedDaemons;
 import io.tidemark.model.ScramCredential;
@@ -12,44 +16,46 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** PLAIN and SCRAM over the cluster's users. */
+/** PLAIN and SCRAM over the cluster's users, and OAUTHBEARER. */
 public final class SaslMechanisms {
     static final int MAX_TOKEN_BYTES = 4_096;
-
-    /** Unauthenticated clients can occupy a quarter of the cores at most. */
-    private static final int CORES_PER_HASHING_THREAD = 4;
 
     private final Supplier<StoredUsers> users;
     private final Randomness randomness;
     private final Passwords passwords;
-    private final PasswordQueue queue;
+    private final LoginQueue queue;
 
-    private record Named(String name, Function<String, SaslSession> sessions) implements SaslMechanism {
+    private record Named(String name, Function<String, SaslSession> sessions, Duration maxSession) implements SaslMechanism {
+        Named(String name, Function<String, SaslSession> sessions) {
+            this(name, sessions, Duration.ZERO);
+        }
+
         @Override
         public SaslSession start(String clientHost) {
             return sessions.apply(clientHost);
         }
     }
 
-    SaslMechanisms(Supplier<StoredUsers> users, Randomness randomness, Passwords.Hashing hashing, PasswordQueue queue) {
+    SaslMechanisms(Supplier<StoredUsers> users, Randomness randomness, Passwords.Hashing hashing, LoginQueue queue) {
         this.users = users;
         this.randomness = randomness;
         this.passwords = new Passwords(users, hashing, ScramCredential.randomBytes(randomness));
         this.queue = queue;
     }
 
-    /** With threads that check the passwords of PLAIN. They end when idle, so they need no shutdown. */
+    /** With threads that check the passwords of PLAIN. */
     public static SaslMechanisms start(Supplier<StoredUsers> users, Randomness randomness, int cores) {
-        int threads = Math.max(1, cores / CORES_PER_HASHING_THREAD);
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new NamedDaemons("tidemark-sasl-plain"));
-        pool.allowCoreThreadTimeOut(true);
-        return new SaslMechanisms(users, randomness, Passwords::hashesTo, new PasswordQueue(pool, threads));
+        return new SaslMechanisms(users, randomness, Passwords::hashesTo, LoginQueue.start("tidemark-sasl-plain", cores));
+    }
+
+    /** OAUTHBEARER. */
+    public static SaslMechanism ofTokens(TokenVerifier verifier) {
+        return new Named(SaslConfig.OAUTHBEARER, clientHost -> new BearerSession(clientHost, verifier));
+    }
+
+    /** The same mechanism with another {@link SaslMechanism#maxSession}. */
+    public static SaslMechanism limited(SaslMechanism mechanism, Duration maxSession) {
+        return new Named(mechanism.name(), mechanism::start, maxSession);
     }
 
     /** @param name PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512 */

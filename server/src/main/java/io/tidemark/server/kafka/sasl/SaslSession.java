@@ -14,4 +14,9 @@ public interface SaslSession {
 
     /** The connection has closed: work that has not begun is dropped. Runs on its event loop. */
     default void cancel() {}
+
+    /** Whether a message may be as large as a bearer token. */
+    default boolean hasLargeMessages() {
+        return false;
+    }
 }

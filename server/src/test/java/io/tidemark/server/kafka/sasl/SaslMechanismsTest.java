@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.sasl;
 
+import io.tidemark.server.security.LoginQueue;
 import static io.tidemark.model.ScramMechanism.SCRAM_SHA_256;
 import static io.tidemark.model.ScramMechanism.SCRAM_SHA_512;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -48,7 +49,7 @@ final class SaslMechanismsTest {
     private final Passwords.Hashing hashing =
             (password, credential) -> hashed.add(password) && Passwords.hashesTo(password, credential);
     private final SaslMechanisms mechanisms =
-            new SaslMechanisms(() -> users, randomness, hashing, new PasswordQueue(Runnable::run, 1));
+            new SaslMechanisms(() -> users, randomness, hashing, new LoginQueue(Runnable::run, 1));
     private final SaslSession scram = new ScramSession(SCRAM_SHA_256, () -> users, SERVER_NONCE);
 
     @ParameterizedTest
@@ -207,7 +208,7 @@ final class SaslMechanismsTest {
     void shouldLetAddressesAndTheirUsersTakeTurnsAndRefuseNobody() {
         Deque<Runnable> thread = new ArrayDeque<>();
         SaslMechanism plain =
-                new SaslMechanisms(() -> users, randomness, hashing, new PasswordQueue(thread::add, 1)).named("PLAIN");
+                new SaslMechanisms(() -> users, randomness, hashing, new LoginQueue(thread::add, 1)).named("PLAIN");
         List<String> admitted = new ArrayList<>();
         BiFunction<String, String, SaslSession> login = (host, user) -> {
             SaslSession session = plain.start(host);

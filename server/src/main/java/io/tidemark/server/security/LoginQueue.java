@@ -1,5 +1,9 @@
-package io.tidemark.server.kafka.sasl;
+package io.tidemark.server.security;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.LinkedBlockingQueue;
+import io.tidemark.core.runtime.internal.NamedDaemons;
 import io.tidemark.runtime.Cancellable;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -9,11 +13,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The passwords that wait to be checked. Addresses take turns, and within an address its users, so that neither a large fleet nor a
- * client that guesses delays the others. It refuses nothing, because kafkajs never repeats a login that failed: a connection has one
- * check at most, so the limit on connections bounds it. Thread-safe.
+ * The passwords or tokens that wait to be checked. Addresses take turns, and within an address its users, so that neither a large fleet nor a
+ * client that guesses delays the others. It refuses nothing, because kafkajs never repeats a login that failed: a Kafka connection
+ * has one check at most, and gRPC bounds its own. Thread-safe.
  */
-final class PasswordQueue {
+public final class LoginQueue {
+    /** Unauthenticated clients can occupy a quarter of the cores at most. */
+    private static final int CORES_PER_THREAD = 4;
+
     private final Executor threads;
     private final int maxWorkers;
 
@@ -22,13 +29,22 @@ final class PasswordQueue {
     private int workers;
 
     /** @param threads runs up to {@code maxWorkers} tasks at a time */
-    PasswordQueue(Executor threads, int maxWorkers) {
+    public LoginQueue(Executor threads, int maxWorkers) {
         this.threads = threads;
         this.maxWorkers = maxWorkers;
     }
 
+    /** With threads of its own. They end when idle, so they need no shutdown. */
+    public static LoginQueue start(String threadName, int cores) {
+        int threads = Math.max(1, cores / CORES_PER_THREAD);
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedDaemons(threadName));
+        pool.allowCoreThreadTimeOut(true);
+        return new LoginQueue(pool, threads);
+    }
+
     /** @return removes the check if it has not begun */
-    Cancellable add(String address, String user, Runnable check) {
+    public Cancellable add(String address, String user, Runnable check) {
         boolean needsWorker;
         synchronized (this) {
             byAddress
