@@ -1,5 +1,6 @@
 package io.tidemark.client;
 
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metrics.ClientMetrics;
@@ -52,6 +53,12 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Authenticates with bearer tokens, in place of those of the {@code sasl.*} settings. Clients may share them. */
+    public ClientBuilder tokens(Tokens tokens) {
+        settings.setTokens(tokens);
+        return this;
+    }
+
     /** Makes producers and consumers register meters, which they remove when they are closed. */
     public ClientBuilder metrics(ClientMetrics target) {
         metrics = target;
@@ -94,7 +101,7 @@ public final class ClientBuilder {
 
     /** Opens a producer, which connects when it is first used. */
     public <K, V> TypedProducer<K, V> producer(Serializer<K> keys, Serializer<V> values) {
-        Producer producer = Tidemark.producer(settings.producer(), settings.tls(), settings.clientId());
+        Producer producer = Tidemark.producer(settings.producer(), settings.tls(), settings.tokens(), settings.clientId());
         return new TypedProducer<>(
                 producer, keys, values, metrics == null ? null : metrics.forProducer(settings.clientId(), producer));
     }
@@ -102,7 +109,7 @@ public final class ClientBuilder {
     /** Opens a consumer, which reads nothing until it subscribes or is given partitions. */
     public <K, V> TypedConsumer<K, V> consumer(Deserializer<K> keys, Deserializer<V> values) {
         TypedConsumer.Settings typed = settings.typedConsumer();
-        Consumer consumer = Tidemark.consumer(settings.consumer(), settings.tls(), settings.clientId());
+        Consumer consumer = Tidemark.consumer(settings.consumer(), settings.tls(), settings.tokens(), settings.clientId());
         return new TypedConsumer<>(
                 consumer,
                 typed,
@@ -113,6 +120,6 @@ public final class ClientBuilder {
 
     /** Opens a client for topics, groups and the cluster. */
     public Admin admin() {
-        return Tidemark.admin(settings.admin(), settings.tls(), settings.clientId());
+        return Tidemark.admin(settings.admin(), settings.tls(), settings.tokens(), settings.clientId());
     }
 }

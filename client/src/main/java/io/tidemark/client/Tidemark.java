@@ -1,5 +1,6 @@
 package io.tidemark.client;
 
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
@@ -34,15 +35,21 @@ public final class Tidemark {
      * @throws java.io.UncheckedIOException if the TLS files cannot be used
      */
     public static Producer producer(ProducerConfig config, Optional<TlsFiles> tls) {
-        return producer(config, tls, "");
+        return producer(config, tls, Optional.empty());
     }
 
-    static Producer producer(ProducerConfig config, Optional<TlsFiles> tls, String clientId) {
+    /** The same, with bearer tokens if {@code tokens} is present. Without TLS they are sent unencrypted. */
+    public static Producer producer(ProducerConfig config, Optional<TlsFiles> tls, Optional<Tokens> tokens) {
+        return producer(config, tls, tokens, "");
+    }
+
+    static Producer producer(ProducerConfig config, Optional<TlsFiles> tls, Optional<Tokens> tokens, String clientId) {
         // Load the codec now: on the producer's thread, a failure would not reach the caller.
         config.codec().load();
         ClientThread thread = new ClientThread("tidemark-producer");
         GrpcTransport transport =
                 new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
+        tokens.ifPresent(transport::authenticateWith);
         return new Producer(config, thread.runtime(), transport, () -> release(thread, transport));
     }
 
@@ -57,13 +64,19 @@ public final class Tidemark {
      * @throws java.io.UncheckedIOException if the TLS files cannot be used
      */
     public static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls) {
-        return consumer(config, tls, "");
+        return consumer(config, tls, Optional.empty());
     }
 
-    static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls, String clientId) {
+    /** The same, with bearer tokens if {@code tokens} is present. Without TLS they are sent unencrypted. */
+    public static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls, Optional<Tokens> tokens) {
+        return consumer(config, tls, tokens, "");
+    }
+
+    static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls, Optional<Tokens> tokens, String clientId) {
         ClientThread thread = new ClientThread("tidemark-consumer");
         GrpcTransport transport =
                 GrpcTransport.forConsumer(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
+        tokens.ifPresent(transport::authenticateWith);
         return new Consumer(config, thread.runtime(), transport, () -> release(thread, transport));
     }
 
@@ -78,15 +91,21 @@ public final class Tidemark {
      * @throws java.io.UncheckedIOException if the TLS files cannot be used
      */
     public static Admin admin(Admin.Settings settings, Optional<TlsFiles> tls) {
-        return admin(settings, tls, "");
+        return admin(settings, tls, Optional.empty());
     }
 
-    static Admin admin(Admin.Settings settings, Optional<TlsFiles> tls, String clientId) {
+    /** The same, with bearer tokens if {@code tokens} is present. Without TLS they are sent unencrypted. */
+    public static Admin admin(Admin.Settings settings, Optional<TlsFiles> tls, Optional<Tokens> tokens) {
+        return admin(settings, tls, tokens, "");
+    }
+
+    static Admin admin(Admin.Settings settings, Optional<TlsFiles> tls, Optional<Tokens> tokens, String clientId) {
         ClientThread thread = new ClientThread("tidemark-admin");
         GrpcTransport transport = new GrpcTransport(
                 new GrpcTransport.Settings(settings.timeout(), GrpcTransport.Settings.DEFAULT.maxMessageBytes()),
                 tls.map(TlsContext::ofClient),
                 clientId);
+        tokens.ifPresent(transport::authenticateWith);
         return new Admin(settings, thread.runtime(), transport, () -> release(thread, transport));
     }
 

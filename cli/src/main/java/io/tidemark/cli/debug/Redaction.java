@@ -22,6 +22,8 @@ final class Redaction {
                     "(" + SECRET_NAME + "[\\w.-]{0,64}+[\"']?\\s{0,8}+[=:]).+",
                     "(--[\\w-]{0,32}" + SECRET_NAME + "[\\w-]{0,32}+\\s).+",
                     "(LoginModule\\b|-----BEGIN |\\b(?:Bearer|Basic) ).+",
+                    // A JWT
+                    "()(?<![\\w-])eyJ[\\w-]++\\.[\\w.-]*+",
                     // JVM arguments and environment variables
                     "((?<!\\S)-(?:D|javaagent:|agentlib:)[\\w.-]{1,128}+=|\\b[A-Z][A-Z0-9_]{2,64}+=).+",
                     // user:password@host, with or without a scheme, and the query of a URL

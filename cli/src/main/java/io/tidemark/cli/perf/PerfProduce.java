@@ -130,7 +130,7 @@ final class PerfProduce implements Callable<Integer> {
         Output out = output.output();
         Measurement measurement = new Measurement(clock, records, out);
         try (Progress shown = progress.start(progress.mode(out), "acknowledged", measurement::sample);
-                Producer producer = Tidemark.producer(config, cluster.tls())) {
+                Producer producer = Tidemark.producer(config, cluster.tls(), cluster.tokens())) {
             shown.onInterrupt(measurement::tell);
             ByteBuffer[] payloads = payloadFile == null
                     ? Payloads.made(recordSize)

@@ -32,6 +32,8 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
         tlsCa("--tls-ca", "TIDEMARK_TLS_CA"),
         tlsCert("--tls-cert", "TIDEMARK_TLS_CERT"),
         tlsKey("--tls-key", "TIDEMARK_TLS_KEY"),
+        tokenFile("--token-file", "TIDEMARK_TOKEN_FILE"),
+        oauthConfig("--oauth-config", "TIDEMARK_OAUTH_CONFIG"),
         digestFile("--digest-file", "");
 
         final String option;
@@ -58,9 +60,9 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
             if (setting == Setting.bootstrap) {
                 settings.put(setting, addresses(node.field(setting.name())));
             } else if (node.has(setting.name())) {
-                // A pasted key would appear in profile show and in error messages.
+                // A pasted key or token would appear in profile show and in error messages.
                 settings.put(
-                        setting, node.field(setting.name()).matching("(?!.*-----BEGIN)\\P{Cc}+", "the path of a file"));
+                        setting, node.field(setting.name()).matching("(?!.*(-----BEGIN|eyJ[\\w-]{10,}+\\.eyJ))\\P{Cc}+", "the path of a file"));
             }
         }
         node.require(

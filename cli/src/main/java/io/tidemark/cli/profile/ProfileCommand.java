@@ -98,6 +98,15 @@ public final class ProfileCommand {
                 description = "client private key (PEM); default: read from the --tls-cert file")
         private @Nullable Path key;
 
+        @Option(names = "--token-file", paramLabel = "FILE", description = "file with a bearer token; default: none")
+        private @Nullable Path token;
+
+        @Option(
+                names = "--oauth-config",
+                paramLabel = "FILE",
+                description = "properties file with the sasl.* keys for bearer tokens; default: none")
+        private @Nullable Path oauth;
+
         @Option(
                 names = "--digest-file",
                 paramLabel = "FILE",
@@ -127,6 +136,8 @@ public final class ProfileCommand {
             json.addProperty("tlsCa", absolute(ca));
             json.addProperty("tlsCert", absolute(certificate));
             json.addProperty("tlsKey", absolute(key));
+            json.addProperty("tokenFile", absolute(token));
+            json.addProperty("oauthConfig", absolute(oauth));
             json.addProperty("digestFile", absolute(digest));
             json.entrySet().removeIf(entry -> entry.getValue().isJsonNull());
             try {

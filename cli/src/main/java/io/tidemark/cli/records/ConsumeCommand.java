@@ -181,7 +181,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         GroupConfig membership = membership();
         ConsumerConfig config = ConsumerConfig.of(cluster.bootstrap()).withIsolation(isolation());
         Metadata.Topic found = findTopic();
-        try (Consumer consumer = Tidemark.consumer(config, cluster.tls());
+        try (Consumer consumer = Tidemark.consumer(config, cluster.tls(), cluster.tokens());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
             if (membership == null) {
                 consume(consumer, new ConsumeRun(limit, begin(consumer, start, end, found), line), out);

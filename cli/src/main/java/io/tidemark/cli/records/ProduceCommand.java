@@ -127,7 +127,7 @@ public final class ProduceCommand implements Callable<Integer> {
             ProducerConfig.Limits usual = config.limits();
             ProducerConfig.Limits limits =
                     new ProducerConfig.Limits(usual.batchBytes(), maxBatchBytes, usual.bufferBytes(), usual.inFlight());
-            produce(Tidemark.producer(config.withLimits(limits), cluster.tls()), lines, parser);
+            produce(Tidemark.producer(config.withLimits(limits), cluster.tls(), cluster.tokens()), lines, parser);
         }
         return tally.isSuccess() ? ExitCode.OK : ExitCode.FAILED;
     }

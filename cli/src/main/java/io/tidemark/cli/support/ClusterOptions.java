@@ -1,5 +1,6 @@
 package io.tidemark.cli.support;
 
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -37,6 +38,24 @@ public final class ClusterOptions implements ClusterAccess {
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
+    @Mixin
+    private TokenOptions token = new TokenOptions();
+
+    /** Empty if the command sends no bearer token. */
+    public Optional<Tokens> tokens() {
+        if (token.isGiven() && tls().isEmpty() && !bootstrap().stream().allMatch(ClusterOptions::isLoopback)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "a token is sent without TLS only to brokers on loopback",
+                    "add --tls-ca, or --token-file= --oauth-config= to send none");
+        }
+        return token.tokens();
+    }
+
+    private static boolean isLoopback(Endpoint broker) {
+        return broker.host().matches("localhost|127(\\.\\d{1,3}){3}|::1");
+    }
+
     /** Empty for plaintext. */
     public Optional<TlsFiles> tls() {
         return tls.files();
@@ -71,14 +90,14 @@ public final class ClusterOptions implements ClusterAccess {
 
     /** Asks an admin, and turns its failure into one that a person can act on. */
     public <T> T ask(String what, Function<Admin, CompletableFuture<T>> question) {
-        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()), tls())) {
+        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()), tls(), tokens())) {
             return answer(what, question.apply(admin));
         }
     }
 
     /** What an admin answers to several questions, with one connection for all. */
     public <T> T talk(Function<Admin, T> conversation) {
-        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()), tls())) {
+        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()), tls(), tokens())) {
             return conversation.apply(admin);
         }
     }

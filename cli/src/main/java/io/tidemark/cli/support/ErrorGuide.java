@@ -198,11 +198,11 @@ public final class ErrorGuide {
                     "Retry: the partition state has changed."),
             entry(
                     ErrorCode.AUTHENTICATION_FAILED,
-                    "the client or broker certificate is missing, expired or untrusted",
-                    "Check --tls-cert and --tls-ca; certs.sh issues and renews certificates."),
+                    "a certificate or a token is missing, expired or untrusted",
+                    "Check --tls-cert and --tls-ca, or --token-file and --oauth-config; certs.sh issues and renews certificates."),
             entry(
                     ErrorCode.AUTHORIZATION_FAILED,
-                    "the certificate's principal is not authorized for this operation",
+                    "the caller's principal is not authorized for this operation",
                     "Ask an administrator to grant access with tidemark acl create."),
             entry(ErrorCode.THROTTLED, "the broker is overloaded", "Retry later, or reduce the load."),
             entry(

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   the stream never reached the broker       none was sent: BROKER_NOT_AVAILABLE
+ *   its token expired, or there is none yet   none had an effect: BROKER_NOT_AVAILABLE
  *   one end did not trust the other           none was read: AUTHENTICATION_FAILED
  *   a request was too large                   the largest one in flight certainly exceeds the limit:
  *                                             MESSAGE_TOO_LARGE; the outcome of the others is unknown
@@ -140,7 +141,7 @@ final class CallStream<Q extends MessageLite, R> {
     private ErrorCode meaning(Throwable failure, Open<R> request, List<Open<R>> all) {
         ErrorCode error = StatusMapper.error(failure);
         boolean certain;
-        if (StatusMapper.neverSent(failure) || error == ErrorCode.AUTHENTICATION_FAILED) {
+        if (error == ErrorCode.BROKER_NOT_AVAILABLE || error == ErrorCode.AUTHENTICATION_FAILED) {
             certain = true;
         } else if (error == ErrorCode.MESSAGE_TOO_LARGE && large == Large.REQUESTS) {
             certain = all.stream().noneMatch(other -> other.sizeBytes() > request.sizeBytes());

@@ -1,5 +1,6 @@
 package io.tidemark.client.net;
 
+import io.tidemark.client.auth.Tokens;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -43,6 +44,7 @@ public final class GrpcTransport implements ClientTransport {
     private final EventLoopGroup group;
     private final Supplier<Channel> sockets;
     private final boolean largeResponses;
+    private volatile Optional<BearerHeader> bearer = Optional.empty();
 
     /**
      * @param callTimeout deadline of unary calls, counted from each call
@@ -97,6 +99,12 @@ public final class GrpcTransport implements ClientTransport {
         return transport;
     }
 
+    /** Sends a token with each call, and keeps it fresh until the transport closes. To be called before the first connection. */
+    public void authenticateWith(Tokens tokens) {
+        bearer = Optional.of(new BearerHeader(tokens));
+        var unusedTimer = group.scheduleWithFixedDelay(tokens::refreshIfDue, 0, 1, TimeUnit.SECONDS);
+    }
+
     @Override
     public BrokerConnection connect(Endpoint broker) {
         return connect(broker, broker);
@@ -111,6 +119,7 @@ public final class GrpcTransport implements ClientTransport {
         if (!clientId.isEmpty()) {
             builder.intercept(MetadataUtils.newAttachHeadersInterceptor(ClientIdHeader.of(clientId)));
         }
+        bearer.ifPresent(builder::intercept);
         ManagedChannel channel = (tls.isPresent() ? builder.sslContext(tls.get()) : builder.usePlaintext())
                 .eventLoopGroup(group)
                 .channelFactory(this::newChannel)

@@ -1,5 +1,6 @@
 package io.tidemark.client.net;
 
+import io.tidemark.client.auth.TokenException;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -20,6 +21,7 @@ import java.util.Optional;
  *   with a google.rpc.ErrorInfo of domain "tidemark"           its reason, whatever the status
  *   any, caused by a broker's certificate that is not trusted  AUTHENTICATION_FAILED: certainly not sent
  *   any, caused by an attempt to connect that failed           BROKER_NOT_AVAILABLE: certainly not sent
+ *   any, for want of a token                                   one of these two, by whether a retry may help
  *   RESOURCE_EXHAUSTED by the limit of a message               MESSAGE_TOO_LARGE
  *   INVALID_ARGUMENT, UNIMPLEMENTED, FAILED_PRECONDITION,
  *   OUT_OF_RANGE, UNAUTHENTICATED, PERMISSION_DENIED,
@@ -47,6 +49,9 @@ final class StatusMapper {
         Optional<ErrorCode> reason = reason(failure);
         if (reason.isPresent()) {
             return reason.get();
+        }
+        if (Status.fromThrowable(failure).getCause() instanceof TokenException none) {
+            return none.isRetriable() ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.AUTHENTICATION_FAILED;
         }
         if (distrust(failure).isPresent()) {
             return ErrorCode.AUTHENTICATION_FAILED;
@@ -76,6 +81,9 @@ final class StatusMapper {
     /** The status in words, without the list of Netty's handlers that gRPC adds to a failed handshake. */
     static String message(Throwable failure) {
         Status status = Status.fromThrowable(failure);
+        if (status.getCause() instanceof TokenException none) {
+            return String.valueOf(none.getMessage());
+        }
         String description = status.getDescription();
         String words = description == null ? status.getCode().toString() : status.getCode() + ", " + description;
         int handlers = words.indexOf(HANDLERS);

@@ -1,5 +1,7 @@
 package io.tidemark.client.settings;
 
+import io.tidemark.client.auth.Tokens;
+import java.util.function.Predicate;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
@@ -39,6 +41,7 @@ public final class ClientSettings {
     private static final int MAX_SHOWN_KEY = 50;
 
     private final Map<String, String> values = new HashMap<>();
+    private Optional<Tokens> ownTokens = Optional.empty();
 
     /** Replaces an earlier value of the key. */
     public void set(String name, String value) {
@@ -56,14 +59,24 @@ public final class ClientSettings {
     /** Replaces all TLS settings. */
     public void setTls(TlsFiles files) {
         values.keySet().removeIf(name -> name.startsWith("ssl."));
-        set(Key.USES_TLS.name(), "SSL");
+        set(Key.PROTOCOL.name(), usesSasl() ? "SASL_SSL" : "SSL");
         set(Key.TRUSTSTORE.name(), files.ca().toString());
         files.certificate().ifPresent(file -> set(Key.KEYSTORE.name(), file.toString()));
         files.key().ifPresent(file -> set(Key.PRIVATE_KEY.name(), file.toString()));
     }
 
+    /** Outranks the {@code sasl.*} keys. */
+    public void setTokens(Tokens tokens) {
+        ownTokens = Optional.of(tokens);
+    }
+
     /** Sets all keys of a properties file; errors name the file and the line. */
     public void load(Path path) {
+        load(path, name -> true);
+    }
+
+    /** The same for some of its keys. */
+    public void load(Path path, Predicate<String> wanted) {
         PropertiesFile file;
         try {
             // Quotes and trailing comments are never taken as part of a value, not even of a name or a path.
@@ -75,7 +88,9 @@ public final class ClientSettings {
         file.warnings().forEach(warning -> LOG.warn("{}: {}", path, warning));
         file.values().forEach((name, value) -> {
             try {
-                set(name, value);
+                if (wanted.test(name)) {
+                    set(name, value);
+                }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(path + ": line " + file.line(name) + ": " + e.getMessage());
             }
@@ -83,7 +98,7 @@ public final class ClientSettings {
     }
 
     private static Optional<Key<?>> find(String name) {
-        return Key.ALL.stream().filter(key -> key.name().equals(name)).findAny();
+        return Stream.concat(Key.ALL.stream(), TokenKeys.ALL.stream()).filter(key -> key.name().equals(name)).findAny();
     }
 
     private static String refusal(String name) {
@@ -104,7 +119,7 @@ public final class ClientSettings {
                 .orElse("docs/client.md lists all settings");
     }
 
-    private <T> Optional<T> get(Key<T> key) {
+    <T> Optional<T> get(Key<T> key) {
         return Optional.ofNullable(values.get(key.name())).map(key::parse);
     }
 
@@ -130,14 +145,38 @@ public final class ClientSettings {
      */
     public Optional<TlsFiles> tls() {
         boolean hasTlsKeys = values.keySet().stream().anyMatch(name -> name.startsWith("ssl."));
-        if (!get(Key.USES_TLS).orElse(hasTlsKeys)) {
-            require(!hasTlsKeys, "security.protocol is PLAINTEXT, but ssl.* settings are given");
+        if (!get(Key.PROTOCOL).map(protocol -> protocol.endsWith("SSL")).orElse(hasTlsKeys)) {
+            require(!hasTlsKeys, "security.protocol is " + get(Key.PROTOCOL).orElse("") + ", but ssl.* settings are given");
             return Optional.empty();
         }
         Path ca = get(Key.TRUSTSTORE)
                 .orElseThrow(
                         () -> new IllegalArgumentException("TLS needs ssl.truststore.location, the CA's PEM file"));
         return Optional.of(new TlsFiles(ca, get(Key.KEYSTORE), get(Key.PRIVATE_KEY)));
+    }
+
+    /** Empty if the client sends no token. Without TLS it sends one only with {@code security.protocol=SASL_PLAINTEXT}. */
+    public Optional<Tokens> tokens() {
+        Optional<Tokens> tokens = tokenSource();
+        if (tokens.isEmpty()) {
+            require(
+                    !usesSasl() && values.keySet().stream().noneMatch(name -> name.startsWith("sasl.")),
+                    "SASL needs " + TokenKeys.URL.name() + " or tokens(...): " + KafkaKeys.NO_PASSWORDS);
+        } else {
+            require(
+                    usesSasl() || tls().isPresent(),
+                    "a token needs TLS, or security.protocol=SASL_PLAINTEXT to send it unencrypted");
+        }
+        return tokens;
+    }
+
+    /** Where tokens would come from, whatever the protocol. */
+    public Optional<Tokens> tokenSource() {
+        return ownTokens.or(() -> TokenKeys.read(this));
+    }
+
+    private boolean usesSasl() {
+        return get(Key.PROTOCOL).orElse("").startsWith("SASL");
     }
 
     public ProducerConfig producer() {

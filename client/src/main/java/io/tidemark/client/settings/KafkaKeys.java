@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /** The settings of Kafka's clients that have no equivalent here. */
 final class KafkaKeys {
-    static final String NO_SASL = "only the Kafka listener has SASL, and this client authenticates with a certificate"
-            + " (ssl.keystore.location)";
+    static final String NO_PASSWORDS = "only the Kafka listener takes passwords, and this client authenticates with"
+            + " a certificate (ssl.keystore.location) or a token (docs/oauth.md)";
 
     /** Tuning settings that can be ignored safely. */
     static final List<String> IGNORED = List.of(
@@ -27,6 +27,16 @@ final class KafkaKeys {
             "reconnect.backoff.ms",
             "retry.backoff.max.ms",
             "retry.backoff.ms",
+            "sasl.login.connect.timeout.ms",
+            "sasl.login.read.timeout.ms",
+            "sasl.login.refresh.buffer.seconds",
+            "sasl.login.refresh.min.period.seconds",
+            "sasl.login.refresh.window.factor",
+            "sasl.login.refresh.window.jitter",
+            "sasl.login.retry.backoff.max.ms",
+            "sasl.login.retry.backoff.ms",
+            "sasl.oauthbearer.scope.claim.name",
+            "sasl.oauthbearer.sub.claim.name",
             "send.buffer.bytes",
             "session.timeout.ms",
             "socket.connection.setup.timeout.max.ms",
@@ -35,7 +45,8 @@ final class KafkaKeys {
     /** Advice for unsupported keys, by key pattern. No key matches two patterns. */
     private static final Map<String, String> REFUSED = Map.of(
             "(key|value)\\.(de)?serializer", "pass serializers to producer(...) and deserializers to consumer(...)",
-            "sasl\\..*", NO_SASL,
+            "sasl\\.(?!oauthbearer\\.).*", NO_PASSWORDS,
+            "sasl\\.oauthbearer\\..*", "docs/oauth.md lists the keys; pass tokens of another grant to tokens(...)",
             "ssl\\.(.*password|keystore\\.key|.*\\.certificate.*)",
                     "give unencrypted PEM files in ssl.truststore.location and ssl.keystore.location",
             "ssl\\.(endpoint.*|.*protocols?|cipher.*)",

@@ -32,10 +32,10 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
     static final Key<Duration> REQUEST_TIMEOUT = millis("request.timeout.ms", 1);
     static final Key<Duration> API_TIMEOUT = millis("default.api.timeout.ms", 1);
 
-    static final Key<Boolean> USES_TLS = new Key<>(
+    static final Key<String> PROTOCOL = new Key<>(
             "security.protocol",
-            "PLAINTEXT or SSL; " + KafkaKeys.NO_SASL,
-            text -> matching(text, "(?i)plaintext|ssl").equalsIgnoreCase("ssl"));
+            "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
+            text -> matching(text, "(?i)(sasl_)?(plaintext|ssl)").toUpperCase(Locale.ROOT));
     static final Key<Path> TRUSTSTORE = file("ssl.truststore.location");
     static final Key<Path> KEYSTORE = file("ssl.keystore.location");
     static final Key<Path> PRIVATE_KEY = file("ssl.key.location");
@@ -74,7 +74,7 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
             CLIENT_ID,
             REQUEST_TIMEOUT,
             API_TIMEOUT,
-            USES_TLS,
+            PROTOCOL,
             TRUSTSTORE,
             KEYSTORE,
             PRIVATE_KEY,
@@ -114,15 +114,15 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
         }
     }
 
-    private static Key<String> text(String name) {
+    static Key<String> text(String name) {
         return new Key<>(name, "a name", text -> matching(text, ".+"));
     }
 
-    private static Key<Path> file(String name) {
+    static Key<Path> file(String name) {
         return new Key<>(name, "the path of a PEM file", text -> Path.of(matching(text, "(?!.*-----).+")));
     }
 
-    private static Key<Boolean> flag(String name) {
+    static Key<Boolean> flag(String name) {
         return choice(name, Map.of("true", true, "false", false));
     }
 
@@ -153,12 +153,12 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
                                 Math.min(value, Duration.ofDays(24).toMillis()))));
     }
 
-    private static String matching(String text, String pattern) {
+    static String matching(String text, String pattern) {
         require(text.matches(pattern));
         return text;
     }
 
-    private static void require(boolean isValid) {
+    static void require(boolean isValid) {
         if (!isValid) {
             throw new IllegalArgumentException();
         }

@@ -107,8 +107,15 @@ final class ClientSettingsTest {
             GROUP_ID=sesame | did you mean "group.id"?
             linger.s=1 | did you mean "linger.ms", in milliseconds?
             MIIEsesame0BAQEFAASC= | unknown setting; docs/client.md lists all settings
-            sasl.jaas.config=sesame | unsupported setting "sasl.jaas.config": only the Kafka listener has SASL
-            security.protocol=SASL_SSL | expected PLAINTEXT or SSL
+            sasl.jaas.config=sesame | only the Kafka listener takes passwords
+            sasl.mechanism=PLAIN | expected OAUTHBEARER
+            sasl.kerberos.service.name=sesame | unsupported setting "sasl.kerberos.service.name": only the Kafka listener
+            security.protocol=TLS | expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL
+            security.protocol=SASL_PLAINTEXT | SASL needs sasl.oauthbearer.token.endpoint.url
+            sasl.oauthbearer.client.credentials.client.secret=sesame | SASL needs sasl.oauthbearer.token.endpoint.url
+            sasl.oauthbearer.token.endpoint.url=file:/token | a token needs TLS
+            sasl.oauthbearer.token.endpoint.url=sesame | expected a URL
+            sasl.oauthbearer.token.endpoint.url=https://a/?sesame | needs sasl.oauthbearer.client.credentials.client.id
             ssl.key.password=sesame | unencrypted PEM files
             ssl.keystore.location=-----BEGIN-sesame | expected the path of a PEM file
             ssl.truststore.type=JKS | expected pem
@@ -130,6 +137,7 @@ final class ClientSettingsTest {
                 .isThrownBy(() -> {
                     with(pairs).producer();
                     with(pairs).tls();
+                    with(pairs).tokens();
                 })
                 .withMessageContaining(message)
                 .withMessageNotContaining("sesame")
@@ -155,5 +163,7 @@ final class ClientSettingsTest {
     void shouldListEveryKeyInTheManual() throws IOException {
         assertThat(Files.readString(Path.of("..", "docs", "client.md")))
                 .contains(Key.ALL.stream().map(key -> "`" + key.name() + "`").toList());
+        assertThat(Files.readString(Path.of("..", "docs", "oauth.md")))
+                .contains(TokenKeys.ALL.stream().map(Key::name).toList());
     }
 }
