@@ -151,7 +151,7 @@ public final class Tokens {
     private synchronized void adopt(Token obtained) {
         long nowNs = clock.monotonicNs();
         long lifeNs = obtained.life().toNanos();
-        if (lifeNs > 0 && token != null && nowNs - (expiresNs - lifeNs / 2) >= 0) {
+        if (lifeNs > 0 && (token == null || nowNs - (expiresNs - lifeNs / 2) >= 0)) {
             // A renewal in its time. Early ones keep their backoff, so that a client that is always refused spares the issuer.
             backoffNs = MIN_PAUSE_NS;
         }

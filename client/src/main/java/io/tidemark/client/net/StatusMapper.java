@@ -131,7 +131,7 @@ final class StatusMapper {
     }
 
     /** Whether the call failed to connect, so that nothing was sent. */
-    static boolean neverSent(Throwable failure) {
+    private static boolean neverSent(Throwable failure) {
         Throwable cause = Status.fromThrowable(failure).getCause();
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             if (cause instanceof ConnectException
