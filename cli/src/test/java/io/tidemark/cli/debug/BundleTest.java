@@ -158,5 +158,7 @@ final class BundleTest {
 
         assertThat(Redaction.logLine(denial)).isEqualTo(denial);
         assertThat(Redaction.logLine("Authorization: s3cr3t")).isEqualTo("Authorization:<redacted>");
+        assertThat(Redaction.logLine("got eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln-x_y here"))
+                .isEqualTo("got <redacted> here");
     }
 }

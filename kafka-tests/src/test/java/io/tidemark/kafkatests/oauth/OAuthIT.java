@@ -449,6 +449,8 @@ final class OAuthIT {
                 "ssl.truststore.location", authority.ca().toString(),
                 "sasl.mechanism", "OAUTHBEARER",
                 "sasl.login.callback.handler.class", OAUTH + "OAuthBearerLoginCallbackHandler",
+                // The default one loads jose4j, which only Kafka's broker brings.
+                "sasl.oauthbearer.jwt.validator.class", OAUTH + "ClientJwtValidator",
                 "sasl.oauthbearer.token.endpoint.url", server.http("/token"),
                 "sasl.jaas.config",
                         OAUTH + "OAuthBearerLoginModule required extension_pool=\"p\" clientId=\"" + id
