@@ -30,7 +30,16 @@ final class CliPageTest {
 
     /** A command that has all options of a set names the set instead. */
     private static final List<OptionSet> SETS = List.of(
-            new OptionSet("cluster", List.of("--bootstrap", "--timeout", "--tls-ca", "--tls-cert", "--tls-key", "--token-file", "--oauth-config")),
+            new OptionSet(
+                    "cluster",
+                    List.of(
+                            "--bootstrap",
+                            "--timeout",
+                            "--tls-ca",
+                            "--tls-cert",
+                            "--tls-key",
+                            "--token-file",
+                            "--oauth-config")),
             new OptionSet("output", List.of("--output", "--no-headers")),
             new OptionSet("confirm", List.of("--dry-run", "--yes", "--confirm-name")),
             new OptionSet(

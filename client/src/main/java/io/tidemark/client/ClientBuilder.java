@@ -1,7 +1,7 @@
 package io.tidemark.client;
 
-import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metrics.ClientMetrics;
 import io.tidemark.client.producer.Producer;
@@ -101,7 +101,8 @@ public final class ClientBuilder {
 
     /** Opens a producer, which connects when it is first used. */
     public <K, V> TypedProducer<K, V> producer(Serializer<K> keys, Serializer<V> values) {
-        Producer producer = Tidemark.producer(settings.producer(), settings.tls(), settings.tokens(), settings.clientId());
+        Producer producer =
+                Tidemark.producer(settings.producer(), settings.tls(), settings.tokens(), settings.clientId());
         return new TypedProducer<>(
                 producer, keys, values, metrics == null ? null : metrics.forProducer(settings.clientId(), producer));
     }
@@ -109,7 +110,8 @@ public final class ClientBuilder {
     /** Opens a consumer, which reads nothing until it subscribes or is given partitions. */
     public <K, V> TypedConsumer<K, V> consumer(Deserializer<K> keys, Deserializer<V> values) {
         TypedConsumer.Settings typed = settings.typedConsumer();
-        Consumer consumer = Tidemark.consumer(settings.consumer(), settings.tls(), settings.tokens(), settings.clientId());
+        Consumer consumer =
+                Tidemark.consumer(settings.consumer(), settings.tls(), settings.tokens(), settings.clientId());
         return new TypedConsumer<>(
                 consumer,
                 typed,

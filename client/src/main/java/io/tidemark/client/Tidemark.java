@@ -1,7 +1,7 @@
 package io.tidemark.client;
 
-import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.net.ClientThread;

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /** The keys of the Kafka listener, and which of them go together. */
 final class KafkaKeys {
     private static final String PROTOCOLS = "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL";
-    private static final List<String> MECHANISMS = List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", SaslConfig.OAUTHBEARER);
+    private static final List<String> MECHANISMS =
+            List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", SaslConfig.OAUTHBEARER);
 
     static final ConfigKey<Optional<Address>> LISTENERS = address("kafka.listeners")
             .doc("Where Kafka's clients connect; empty turns this listener off."

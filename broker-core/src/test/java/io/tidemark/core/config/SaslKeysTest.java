@@ -43,8 +43,8 @@ final class SaslKeysTest {
         assertThat(((ConfigOutcome.Valid<BrokerConfig>) outcome).config().sasl())
                 .isEqualTo(new SaslConfig(
                         Duration.ofHours(1),
-                        Optional.of(
-                                new OAuthConfig(keys, "https://a", List.of("one", "two"), "sub", Duration.ofSeconds(30)))));
+                        Optional.of(new OAuthConfig(
+                                keys, "https://a", List.of("one", "two"), "sub", Duration.ofSeconds(30)))));
     }
 
     @ParameterizedTest

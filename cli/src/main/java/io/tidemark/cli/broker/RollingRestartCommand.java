@@ -107,7 +107,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
         // The bootstrap brokers will be restarted too.
         List<Endpoint> everybody = new ArrayList<>(cluster.bootstrap());
         metadata.brokers().values().forEach(broker -> everybody.add(broker.client()));
-        try (Admin admin = Tidemark.admin(new Admin.Settings(everybody, cluster.timeout()), cluster.tls(), cluster.tokens())) {
+        try (Admin admin =
+                Tidemark.admin(new Admin.Settings(everybody, cluster.timeout()), cluster.tls(), cluster.tokens())) {
             BrokerSession session = new BrokerSession(cluster, admin, output.output());
             List<Step> plan =
                     RestartPlan.of(session.members(), journal, controllerLast ? metadata.controllerId() : -1, template);

@@ -73,7 +73,8 @@ final class PerfConsume implements Callable<Integer> {
         Output out = output.output();
         Measurement measurement = new Measurement(new SystemClock(), records, out);
         try (Progress shown = progress.start(progress.mode(out), "read", measurement::sample);
-                Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls(), cluster.tokens())) {
+                Consumer consumer =
+                        Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls(), cluster.tokens())) {
             shown.onInterrupt(measurement::tell);
             assign(consumer, found);
             measure(() -> consumer.poll(cluster.timeout()), measurement, warmUp, records);

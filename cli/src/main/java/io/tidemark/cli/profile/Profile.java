@@ -62,7 +62,9 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
             } else if (node.has(setting.name())) {
                 // A pasted key or token would appear in profile show and in error messages.
                 settings.put(
-                        setting, node.field(setting.name()).matching("(?!.*(-----BEGIN|eyJ[\\w-]{10,}+\\.eyJ))\\P{Cc}+", "the path of a file"));
+                        setting,
+                        node.field(setting.name())
+                                .matching("(?!.*(-----BEGIN|eyJ[\\w-]{10,}+\\.eyJ))\\P{Cc}+", "the path of a file"));
             }
         }
         node.require(

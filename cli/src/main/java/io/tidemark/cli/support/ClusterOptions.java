@@ -1,9 +1,9 @@
 package io.tidemark.cli.support;
 
-import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TlsFiles;

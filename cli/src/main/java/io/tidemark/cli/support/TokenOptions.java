@@ -15,7 +15,8 @@ final class TokenOptions {
             names = "--token-file",
             paramLabel = "FILE",
             defaultValue = "${env:TIDEMARK_TOKEN_FILE:-}",
-            description = "authenticate with the bearer token in this file; default: TIDEMARK_TOKEN_FILE or the profile, else none")
+            description =
+                    "authenticate with the bearer token in this file; default: TIDEMARK_TOKEN_FILE or the profile, else none")
     private String tokenFile = "";
 
     @Option(

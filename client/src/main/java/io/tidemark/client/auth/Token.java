@@ -37,8 +37,10 @@ record Token(String value, Duration life) {
         double nowSeconds = nowMs / 1000.0;
         // If this machine's clock is behind, the token's own times are the better measure.
         double fromSeconds = Math.max(nowSeconds, seconds(claims, "iat").orElse(nowSeconds));
-        double lifeMs = seconds(claims, "exp").map(end -> (end - fromSeconds) * 1000).orElse(Double.MAX_VALUE);
-        return new Token(parts.group("token"), Duration.ofMillis((long) Math.max(-1, Math.min(lifeMs, (double) LONGEST.toMillis()))));
+        double lifeMs =
+                seconds(claims, "exp").map(end -> (end - fromSeconds) * 1000).orElse(Double.MAX_VALUE);
+        return new Token(parts.group("token"), Duration.ofMillis((long)
+                Math.max(-1, Math.min(lifeMs, (double) LONGEST.toMillis()))));
     }
 
     private static Optional<JsonObject> decode(String part) {

@@ -152,7 +152,8 @@ public final class Tokens {
         long nowNs = clock.monotonicNs();
         long lifeNs = obtained.life().toNanos();
         if (lifeNs > 0 && (token == null || nowNs - (expiresNs - lifeNs / 2) >= 0)) {
-            // A renewal in its time. Early ones keep their backoff, so that a client that is always refused spares the issuer.
+            // A renewal in its time. Early ones keep their backoff, so that a client that is always refused spares the
+            // issuer.
             backoffNs = MIN_PAUSE_NS;
         }
         token = obtained.value();

@@ -1,6 +1,5 @@
 package io.tidemark.client.net;
 
-import io.tidemark.client.auth.Tokens;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -14,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.grpc.stub.MetadataUtils;
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.mapping.GrpcTarget;

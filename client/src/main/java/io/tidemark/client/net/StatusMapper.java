@@ -1,11 +1,11 @@
 package io.tidemark.client.net;
 
-import io.tidemark.client.auth.TokenException;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.tidemark.client.auth.TokenException;
 import io.tidemark.model.ErrorCode;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

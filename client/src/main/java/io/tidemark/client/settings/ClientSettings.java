@@ -1,8 +1,7 @@
 package io.tidemark.client.settings;
 
-import io.tidemark.client.auth.Tokens;
-import java.util.function.Predicate;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.ConsumerConfig.OnOutOfRange;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +98,9 @@ public final class ClientSettings {
     }
 
     private static Optional<Key<?>> find(String name) {
-        return Stream.concat(Key.ALL.stream(), TokenKeys.ALL.stream()).filter(key -> key.name().equals(name)).findAny();
+        return Stream.concat(Key.ALL.stream(), TokenKeys.ALL.stream())
+                .filter(key -> key.name().equals(name))
+                .findAny();
     }
 
     private static String refusal(String name) {
@@ -146,7 +148,9 @@ public final class ClientSettings {
     public Optional<TlsFiles> tls() {
         boolean hasTlsKeys = values.keySet().stream().anyMatch(name -> name.startsWith("ssl."));
         if (!get(Key.PROTOCOL).map(protocol -> protocol.endsWith("SSL")).orElse(hasTlsKeys)) {
-            require(!hasTlsKeys, "security.protocol is " + get(Key.PROTOCOL).orElse("") + ", but ssl.* settings are given");
+            require(
+                    !hasTlsKeys,
+                    "security.protocol is " + get(Key.PROTOCOL).orElse("") + ", but ssl.* settings are given");
             return Optional.empty();
         }
         Path ca = get(Key.TRUSTSTORE)

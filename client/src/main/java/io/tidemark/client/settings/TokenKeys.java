@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /** The settings with which Kafka's clients get bearer tokens (KIP-768, KIP-1139). */
 final class TokenKeys {
     private static final String KAFKAS = "org\\.apache\\.kafka\\.common\\.security\\.oauthbearer\\.";
-    private static final Pattern JAAS = Pattern.compile("(?s)" + KAFKAS + "OAuthBearerLoginModule\\s++\\w++(.*?)\\s*+;?");
+    private static final Pattern JAAS =
+            Pattern.compile("(?s)" + KAFKAS + "OAuthBearerLoginModule\\s++\\w++(.*?)\\s*+;?");
     private static final Pattern JAAS_OPTION =
             Pattern.compile("\\s*+([\\w.]++)\\s*+=\\s*+(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|'([^']*+)'|([^\\s\"';]++))");
 

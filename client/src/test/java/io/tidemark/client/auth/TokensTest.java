@@ -84,7 +84,10 @@ final class TokensTest {
     void shouldRenewAfterThreeQuartersOfATokensLifeEvenIfItsOwnClockIsBehind(long behindMs) {
         issuerAheadMs = behindMs;
 
-        runUntil(160, () -> assertThat(tokens.current()).isCompletedWithValue(issuer.issued().get((int) (nowMs / 75_000))));
+        runUntil(
+                160,
+                () -> assertThat(tokens.current())
+                        .isCompletedWithValue(issuer.issued().get((int) (nowMs / 75_000))));
 
         assertThat(attemptSeconds).containsExactly(0L, 75L, 150L);
     }
@@ -146,7 +149,8 @@ final class TokensTest {
     private URI endpoint(int status, String body) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            String login = exchange.getRequestHeaders().getFirst("Authorization").substring("Basic ".length());
+            String login =
+                    exchange.getRequestHeaders().getFirst("Authorization").substring("Basic ".length());
             requests.add(new String(Base64.getDecoder().decode(login), StandardCharsets.UTF_8) + " "
                     + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             exchange.getResponseHeaders().add("Location", "/elsewhere");

@@ -1,6 +1,5 @@
 package io.tidemark.kafkatests.oauth;
 
-import java.io.UncheckedIOException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,6 +37,7 @@ import io.tidemark.wire.v1.SubscribeRequest;
 import io.tidemark.wire.v1.Subscription;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -122,14 +122,22 @@ final class OAuthIT {
                 issuer, tls(Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", broker.toString()))));
         System.setProperty(ALLOWED_URLS, server.http("/token"));
         Map<String, String> settings = new HashMap<>(Map.of(
-                "tls.cert.file", broker.toString(),
-                "tls.ca.file", authority.ca().toString(),
-                "zookeeper.digest.file", file("digest", "tidemark:zoo").toString(),
-                "acl.enable", "true",
-                "acl.super.users", "admin",
-                "kafka.security.protocol", "SASL_SSL",
-                "sasl.enabled.mechanisms", "OAUTHBEARER,SCRAM-SHA-256",
-                "connections.max.reauth.ms", Integer.toString(SESSION_MS)));
+                "tls.cert.file",
+                broker.toString(),
+                "tls.ca.file",
+                authority.ca().toString(),
+                "zookeeper.digest.file",
+                file("digest", "tidemark:zoo").toString(),
+                "acl.enable",
+                "true",
+                "acl.super.users",
+                "admin",
+                "kafka.security.protocol",
+                "SASL_SSL",
+                "sasl.enabled.mechanisms",
+                "OAUTHBEARER,SCRAM-SHA-256",
+                "connections.max.reauth.ms",
+                Integer.toString(SESSION_MS)));
         settings.put("sasl.oauthbearer.jwks.endpoint.url", server.https("/keys"));
         settings.put("sasl.oauthbearer.jwks.endpoint.ca.file", authority.ca().toString());
         settings.put("sasl.oauthbearer.jwks.endpoint.refresh.ms", "300");
@@ -229,7 +237,8 @@ final class OAuthIT {
 
         for (CompletableFuture<Status> end : List.of(published, subscribed)) {
             Status status = end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            assertThat(status.getDescription()).isEqualTo("the token of this call has expired; call again with a new one");
+            assertThat(status.getDescription())
+                    .isEqualTo("the token of this call has expired; call again with a new one");
             assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
@@ -237,16 +246,26 @@ final class OAuthIT {
     @Test
     void shouldServeKafkajsWhichAuthenticatesAgain() {
         String tokens = String.join(
-                "\n", issuer.token("app", 600), issuer.token("app", 601), issuer.token("admin", 600), issuer.token("app", -60));
+                "\n",
+                issuer.token("app", 600),
+                issuer.token("app", 601),
+                issuer.token("admin", 600),
+                issuer.token("app", -60));
 
-        assertThat(script(tokens, "node", resource("kafkajs-tokens.js"), Clients.kafkajs().toString()))
+        assertThat(script(
+                        tokens,
+                        "node",
+                        resource("kafkajs-tokens.js"),
+                        Clients.kafkajs().toString()))
                 .matches("\\d+\n\\d+\n.*cannot change the principal.*\n.*the token expired.*\n");
     }
 
     @Test
     void shouldServeLibrdkafka() {
         Clients.require(
-                Program.run(List.of("sh", "-c", "/usr/bin/python3 -c 'import confluent_kafka'")).status() == 0,
+                Program.run(List.of("sh", "-c", "/usr/bin/python3 -c 'import confluent_kafka'"))
+                                .status()
+                        == 0,
                 "confluent-kafka");
         String tokens = issuer.token("app", 600) + "\n" + issuer.token("app", -60);
 
@@ -276,20 +295,23 @@ final class OAuthIT {
                     .get();
 
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThatThrownBy(() -> user.listTopics().names().get())
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> user.listTopics().names().get())
                             .hasCauseInstanceOf(SaslAuthenticationException.class));
         }
     }
 
     @Test
     void shouldRunCommandsWithATokenFileOrTheIssuer() throws IOException {
-        String settings = "ssl.truststore.password=unused\nsasl.oauthbearer.token.endpoint.url=" + server.https("/token")
-                + "\nsasl.oauthbearer.token.endpoint.ca.file=" + authority.ca()
-                + "\nsasl.oauthbearer.client.credentials.client.id=app"
-                + "\nsasl.oauthbearer.client.credentials.client.secret=" + IssuerServer.SECRET;
+        String settings =
+                "ssl.truststore.password=unused\nsasl.oauthbearer.token.endpoint.url=" + server.https("/token")
+                        + "\nsasl.oauthbearer.token.endpoint.ca.file=" + authority.ca()
+                        + "\nsasl.oauthbearer.client.credentials.client.id=app"
+                        + "\nsasl.oauthbearer.client.credentials.client.secret=" + IssuerServer.SECRET;
         String expired = issuer.token("app", -60);
 
-        assertThat(tidemark("topic list --oauth-config " + file("oauth", settings)).succeeded())
+        assertThat(tidemark("topic list --oauth-config " + file("oauth", settings))
+                        .succeeded())
                 .contains(TOPIC)
                 .doesNotContain("secrets");
         Program refused = tidemark("topic list --token-file " + file("token", expired + "\n"));
@@ -342,7 +364,8 @@ final class OAuthIT {
                 .toList();
 
         assertThat(logs()).contains("the token").doesNotContain(parts).doesNotContain(IssuerServer.SECRET);
-        assertThat(asBrokersLogIt("INBOUND HEADERS: [:path: /a, authorization: Bearer " + issuer.token("app", 1) + ", te: x]"))
+        assertThat(asBrokersLogIt(
+                        "INBOUND HEADERS: [:path: /a, authorization: Bearer " + issuer.token("app", 1) + ", te: x]"))
                 .contains("authorization: Bearer [redacted], te: x]");
     }
 
@@ -357,18 +380,23 @@ final class OAuthIT {
         private final TypedConsumer<String, String> consumer;
 
         Load(ClientBuilder ours) {
-            producer = ours.set("enable.idempotence", false).set("linger.ms", 0).producer(Serdes.string(), Serdes.string());
+            producer = ours.set("enable.idempotence", false)
+                    .set("linger.ms", 0)
+                    .producer(Serdes.string(), Serdes.string());
             consumer = ours.consumer(Serdes.string(), Serdes.string());
             consumer.assign(Map.of(new TopicPartition("app-load", 0), 0L));
         }
 
         void runUntil(BooleanSupplier done) {
-            await().atMost(PATIENCE).pollInSameThread().pollInterval(Duration.ofMillis(10)).until(() -> {
-                results.add(kafka.send(new ProducerRecord<>("app-load", next())));
-                results.add(producer.send("app-load", null, next()));
-                poll();
-                return done.getAsBoolean();
-            });
+            await().atMost(PATIENCE)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> {
+                        results.add(kafka.send(new ProducerRecord<>("app-load", next())));
+                        results.add(producer.send("app-load", null, next()));
+                        poll();
+                        return done.getAsBoolean();
+                    });
         }
 
         private String next() {
@@ -443,24 +471,33 @@ final class OAuthIT {
     /** The settings of a Java client that gets its tokens with Kafka's own handler. */
     private Map<String, Object> kafkaClient(String id) {
         return new HashMap<>(Map.of(
-                "bootstrap.servers", cluster.bootstrap(),
-                "security.protocol", "SASL_SSL",
-                "ssl.truststore.type", "PEM",
-                "ssl.truststore.location", authority.ca().toString(),
-                "sasl.mechanism", "OAUTHBEARER",
-                "sasl.login.callback.handler.class", OAUTH + "OAuthBearerLoginCallbackHandler",
+                "bootstrap.servers",
+                cluster.bootstrap(),
+                "security.protocol",
+                "SASL_SSL",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                authority.ca().toString(),
+                "sasl.mechanism",
+                "OAUTHBEARER",
+                "sasl.login.callback.handler.class",
+                OAUTH + "OAuthBearerLoginCallbackHandler",
                 // The default one loads jose4j, which only Kafka's broker brings.
-                "sasl.oauthbearer.jwt.validator.class", OAUTH + "ClientJwtValidator",
-                "sasl.oauthbearer.token.endpoint.url", server.http("/token"),
+                "sasl.oauthbearer.jwt.validator.class",
+                OAUTH + "ClientJwtValidator",
+                "sasl.oauthbearer.token.endpoint.url",
+                server.http("/token"),
                 "sasl.jaas.config",
-                        OAUTH + "OAuthBearerLoginModule required extension_pool=\"p\" clientId=\"" + id
-                                + "\" clientSecret=\"" + IssuerServer.SECRET + "\";"));
+                OAUTH + "OAuthBearerLoginModule required extension_pool=\"p\" clientId=\"" + id + "\" clientSecret=\""
+                        + IssuerServer.SECRET + "\";"));
     }
 
     private Program tidemark(String words) {
         List<String> command = new ArrayList<>(List.of(System.getProperty("tidemark.home") + "/bin/tidemark"));
         command.addAll(List.of(words.split(" ")));
-        command.addAll(List.of("-b", cluster.local().bootstrap(), "--tls-ca", authority.ca().toString()));
+        command.addAll(List.of(
+                "-b", cluster.local().bootstrap(), "--tls-ca", authority.ca().toString()));
         return Program.run(command);
     }
 
@@ -471,7 +508,8 @@ final class OAuthIT {
     }
 
     private static String resource(String name) {
-        return Path.of(System.getProperty("basedir"), "target", "test-classes", "sasl", name).toString();
+        return Path.of(System.getProperty("basedir"), "target", "test-classes", "sasl", name)
+                .toString();
     }
 
     private ManagedChannel channel(Optional<Path> certificate) {
@@ -553,6 +591,7 @@ final class OAuthIT {
                         .put(bytes)
                         .array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header).data();
+        return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header)
+                .data();
     }
 }

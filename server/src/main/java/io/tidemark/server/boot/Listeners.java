@@ -95,7 +95,9 @@ final class Listeners {
                                 config.peerListener().bind(),
                                 messageLimits(config))
                         .withThreads(runtime.threadCounts().network()),
-                forClients(host, clients).auditedIn(host.security().audit()).withTokens(host.security().clientTokens()),
+                forClients(host, clients)
+                        .auditedIn(host.security().audit())
+                        .withTokens(host.security().clientTokens()),
                 forPeers(host, components.peers(), clients)
                         .auditedIn(host.security().audit()),
                 health,

@@ -1,12 +1,9 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.oauth.TokenVerifiers;
-import io.tidemark.core.config.SaslConfig;
-import java.util.ArrayList;
-import java.io.IOException;
 import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.SaslConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.runtime.Randomness;
@@ -16,7 +13,10 @@ import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.sasl.SaslMechanisms;
+import io.tidemark.server.oauth.TokenVerifiers;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,15 +1,9 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.security.CertificateJudge;
-import io.tidemark.server.oauth.TokenVerifiers;
-import io.tidemark.server.oauth.TokenVerifier;
-import io.tidemark.server.grpc.BearerTokens;
-import io.tidemark.core.config.OAuthConfig;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.OAuthConfig;
 import io.tidemark.core.config.SecurityConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.Acl;
@@ -20,8 +14,13 @@ import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.StartFailure;
+import io.tidemark.server.grpc.BearerTokens;
 import io.tidemark.server.grpc.ListenerGuard;
+import io.tidemark.server.metrics.CapacityMeters;
+import io.tidemark.server.oauth.TokenVerifier;
+import io.tidemark.server.oauth.TokenVerifiers;
 import io.tidemark.server.security.BrokerCredentials;
+import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -33,6 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This broker's credentials and the cluster's ACLs, both kept current until the runtime and the session close. */
 final class Security {
@@ -138,7 +139,8 @@ final class Security {
 
     Optional<ListenerGuard> clientGuard() {
         return credentials.map(own -> config.mutual()
-                ? ListenerGuard.ofClients(own, config.certificateNames(), this::policy, refusals("clients"), clientVerifier.isPresent())
+                ? ListenerGuard.ofClients(
+                        own, config.certificateNames(), this::policy, refusals("clients"), clientVerifier.isPresent())
                 : ListenerGuard.ofAnonymousClients(own, refusals("clients")));
     }
 
@@ -147,7 +149,10 @@ final class Security {
         return clientVerifier.map(verifier -> {
             Refusals refusals = refusals("clients");
             return new BearerTokens(
-                    verifier, bearer -> CertificateJudge.client(bearer, this::policy, refusals), refusals, runtime.scheduler());
+                    verifier,
+                    bearer -> CertificateJudge.client(bearer, this::policy, refusals),
+                    refusals,
+                    runtime.scheduler());
         });
     }
 

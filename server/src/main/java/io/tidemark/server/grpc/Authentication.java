@@ -1,8 +1,5 @@
 package io.tidemark.server.grpc;
 
-import io.tidemark.mapping.ClientIdHeader;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import io.grpc.Attributes;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -12,10 +9,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
+import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 /**
  * Judges each connection's certificate once, and lets no call of any service begin on a connection that failed. A call's token names its
@@ -85,7 +85,8 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
     }
 
     static void report(Refusals refusals, Attributes connection, String clientId, String why) {
-        String client = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + (clientId.isEmpty() ? "" : " (client id " + clientId + ")");
+        String client = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                + (clientId.isEmpty() ? "" : " (client id " + clientId + ")");
         refusals.unauthenticated(client, CallerContext.hostOf(connection), clientId, why);
     }
 }

@@ -2,7 +2,6 @@ package io.tidemark.server.grpc;
 
 import io.grpc.Context;
 import io.grpc.Contexts;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -30,7 +29,8 @@ public final class BearerTokens implements ServerInterceptor {
     /** Calls that wait for a verdict. Beyond these, only a connection with few calls may add one. */
     static final int MAX_WAITING = 1_024;
 
-    private static final Metadata.Key<String> HEADER = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> HEADER =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String SCHEME = "Bearer ";
     private static final int MAX_HEADERS_BYTES = TokenVerifier.MAX_TOKEN_BYTES + (8 << 10);
     private static final Context.Key<Caller> CALLER = Context.key("tidemark-bearer");
@@ -69,7 +69,12 @@ public final class BearerTokens implements ServerInterceptor {
         // An open call would keep the token in memory.
         headers.discardAll(HEADER);
         if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-            return start(new TokenVerdict.Refused("the header must be authorization: Bearer TOKEN"), call, call, headers, next);
+            return start(
+                    new TokenVerdict.Refused("the header must be authorization: Bearer TOKEN"),
+                    call,
+                    call,
+                    headers,
+                    next);
         }
         String token = header.substring(SCHEME.length()).strip();
         Optional<TokenVerdict.Accepted> known = verifier.recall(token);

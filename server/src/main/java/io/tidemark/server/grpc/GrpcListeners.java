@@ -92,7 +92,7 @@ public final class GrpcListeners {
                         peers.guard(),
                         peers.limits(),
                         peers.audit(),
- peers.tokens()),
+                        peers.tokens()),
                 withHealth(peers, health));
         GrpcListener clientListener;
         try {
@@ -106,7 +106,7 @@ public final class GrpcListeners {
                             clients.guard(),
                             clients.limits(),
                             clients.audit(),
- clients.tokens()),
+                            clients.tokens()),
                     withHealth(clients, health));
         } catch (IOException e) {
             peerListener.stop(peers.context().streams(), Duration.ZERO);

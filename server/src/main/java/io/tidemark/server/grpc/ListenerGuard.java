@@ -40,7 +40,11 @@ public final class ListenerGuard {
      * @param tokenSuffices whether the listener has {@link BearerTokens}
      */
     public static ListenerGuard ofClients(
-            Supplier<Credentials> own, CertificateNames names, Supplier<AclPolicy> policy, Refusals refusals, boolean tokenSuffices) {
+            Supplier<Credentials> own,
+            CertificateNames names,
+            Supplier<AclPolicy> policy,
+            Refusals refusals,
+            boolean tokenSuffices) {
         CertificateJudge judge = CertificateJudge.ofClients(own, names, policy, refusals);
         return new ListenerGuard(
                 TlsContext.ofListener(own, ClientAuth.OPTIONAL, shown -> {}),

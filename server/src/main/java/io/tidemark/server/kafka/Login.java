@@ -1,24 +1,24 @@
 package io.tidemark.server.kafka;
 
-import io.tidemark.server.kafka.Disconnects.Violation;
-import io.tidemark.server.kafka.Disconnects.Reason;
-import io.tidemark.server.kafka.sasl.Lifetime;
-import java.util.function.BiFunction;
-import java.util.OptionalLong;
-import java.util.Optional;
-import java.time.Duration;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
 import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.kafka.Disconnects.Reason;
+import io.tidemark.server.kafka.Disconnects.Violation;
+import io.tidemark.server.kafka.sasl.Lifetime;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.sasl.SaslSession;
 import io.tidemark.server.kafka.sasl.SaslStep;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -181,7 +181,8 @@ final class Login {
         }
         if (caller != null && !caller.principal().equals(proven)) {
             return Optional.of(new SaslStep.Failure(
-                    "re-authentication cannot change the principal from " + caller.principal() + " to " + proven, true));
+                    "re-authentication cannot change the principal from " + caller.principal() + " to " + proven,
+                    true));
         }
         return Optional.empty();
     }

@@ -10,7 +10,6 @@ import io.tidemark.model.Principal;
 import io.tidemark.text.internal.Escapes;
 import java.text.ParseException;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Date;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.tidemark.server.oauth;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import com.nimbusds.jose.jwk.JWK;
 import io.tidemark.core.config.OAuthConfig;
 import io.tidemark.model.ScramMechanism;
@@ -16,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the tokens of one issuer and audience. Signatures are checked in a {@link LoginQueue}, and a token that waits for its key

@@ -44,7 +44,8 @@ public final class TokenVerifiers implements HealthCheck {
         SigningKeys shared = keys.get(config.keys());
         if (shared == null) {
             if (config.keys().url().getScheme().equalsIgnoreCase("http")) {
-                LOG.warn("sasl.oauthbearer.jwks.endpoint.url is not https: whoever can alter its traffic can forge tokens");
+                LOG.warn(
+                        "sasl.oauthbearer.jwks.endpoint.url is not https: whoever can alter its traffic can forge tokens");
             }
             shared = new SigningKeys(
                     config.keys(),

@@ -245,7 +245,8 @@ final class TokenVerifierTest {
         assertThat(KeySet.parse("{\"keys\":[" + others + "," + RSA.json() + "]}"))
                 .singleElement()
                 .satisfies(key -> assertThat(key.getKeyID()).isEqualTo("first"));
-        assertThatThrownBy(() -> KeySet.parse("{\"keys\":[" + others + "]}")).hasMessageContaining("has 0 signing keys");
+        assertThatThrownBy(() -> KeySet.parse("{\"keys\":[" + others + "]}"))
+                .hasMessageContaining("has 0 signing keys");
         assertThatThrownBy(() -> KeySet.parse("{\"jwks_uri\":\"x\"}")).hasMessageContaining("discovery document");
         assertThatThrownBy(() -> KeySet.parse("<html>")).hasMessage("it is not a JSON Web Key Set");
     }
@@ -290,7 +291,9 @@ final class TokenVerifierTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "~", "TOKEN", "n,,~~", "p=tls-unique,,~auth=Bearer TOKEN~~", "n,a=admin,~auth=Bearer TOKEN~~"})
+    @ValueSource(
+            strings = {"", "~", "TOKEN", "n,,~~", "p=tls-unique,,~auth=Bearer TOKEN~~", "n,a=admin,~auth=Bearer TOKEN~~"
+            })
     void shouldRefuseAMalformedLoginOrOneForAnotherPrincipal(String message) {
         assertThat(login(message, issuer.token("app", 60))).isInstanceOf(SaslStep.Failure.class);
     }

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.sasl;
 
-import io.tidemark.server.security.LoginQueue;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.security.LoginQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 

@@ -1,18 +1,14 @@
 package io.tidemark.server.kafka.sasl;
 
-import io.tidemark.server.security.LoginQueue;
-import io.tidemark.server.oauth.TokenVerifier;
-import io.tidemark.core.config.SaslConfig;
-import java.time.Duration;
 import io.tidemark.coordination.zookeeper.StoredUsers;
-import io.tidemark.core.runtime.internal.NamedDaemons;
+import io.tidemark.core.config.SaslConfig;
 import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.server.oauth.TokenVerifier;
+import io.tidemark.server.security.LoginQueue;
+import java.time.Duration;
 import java.util.HexFormat;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,7 +21,8 @@ public final class SaslMechanisms {
     private final Passwords passwords;
     private final LoginQueue queue;
 
-    private record Named(String name, Function<String, SaslSession> sessions, Duration maxSession) implements SaslMechanism {
+    private record Named(String name, Function<String, SaslSession> sessions, Duration maxSession)
+            implements SaslMechanism {
         Named(String name, Function<String, SaslSession> sessions) {
             this(name, sessions, Duration.ZERO);
         }
@@ -45,7 +42,8 @@ public final class SaslMechanisms {
 
     /** With threads that check the passwords of PLAIN. */
     public static SaslMechanisms start(Supplier<StoredUsers> users, Randomness randomness, int cores) {
-        return new SaslMechanisms(users, randomness, Passwords::hashesTo, LoginQueue.start("tidemark-sasl-plain", cores));
+        return new SaslMechanisms(
+                users, randomness, Passwords::hashesTo, LoginQueue.start("tidemark-sasl-plain", cores));
     }
 
     /** OAUTHBEARER. */

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.sasl;
 
-import java.util.Optional;
 import io.tidemark.model.Principal;
+import java.util.Optional;
 
 /** What follows from one token of the client. */
 @SuppressWarnings("ArrayRecordComponent") // tokens are passed on, never compared or printed

@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka.sasl;
 
-import io.tidemark.server.security.LoginQueue;
 import static io.tidemark.model.ScramMechanism.SCRAM_SHA_256;
 import static io.tidemark.model.ScramMechanism.SCRAM_SHA_512;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,6 +12,7 @@ import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
 import io.tidemark.model.UserChange;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.server.security.LoginQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
