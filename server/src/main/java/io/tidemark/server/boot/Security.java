@@ -16,7 +16,6 @@ import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.grpc.BearerTokens;
 import io.tidemark.server.grpc.ListenerGuard;
-import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.oauth.TokenVerifier;
 import io.tidemark.server.oauth.TokenVerifiers;
 import io.tidemark.server.security.BrokerCredentials;

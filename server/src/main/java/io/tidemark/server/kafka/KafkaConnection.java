@@ -309,10 +309,11 @@ final class KafkaConnection {
                 return false;
             }
             if (start == null) {
+                throttle.caughtUp();
                 inbound.awaitBytes(nowNs());
                 return true;
             }
-            if (!inbound.isCharged() && throttle.holds(start, login.caller())) {
+            if (!inbound.isCharged() && throttle.holds(start, login.caller(), nowNs())) {
                 inbound.holdBack();
                 return false;
             }
@@ -344,7 +345,7 @@ final class KafkaConnection {
                     token, addSlot(SaslAuthenticateMessages.API, 0, (throttleMs, reply) -> Login.rawFrame(reply)));
             return;
         }
-        if (login.isTooLateFor(apiKey, nowNs())) {
+        if (login.isTooLateFor(apiKey, throttle.sentAtNs(nowNs()))) {
             closeAfterResponses(Reason.AUTHENTICATION, login.expiry());
             return;
         }

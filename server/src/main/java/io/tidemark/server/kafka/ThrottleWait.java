@@ -26,6 +26,7 @@ import io.tidemark.server.quota.Throttling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * none of the shared memory for requests. Confined to the connection's loop.
  */
 final class ThrottleWait {
+    /** Covers the five requests that Kafka's Java client keeps in flight. */
+    static final Duration MAX_BACKLOG = Throttle.MAX_WAIT.multipliedBy(6);
+
     private static final Map<Integer, Kind> KINDS = new HashMap<>();
 
     static {
@@ -57,6 +61,9 @@ final class ThrottleWait {
     private @Nullable Throttle throttle;
     private boolean isWaiting;
 
+    /** Since when the client's requests have queued behind waits; empty once all that it sent have started. */
+    private OptionalLong backlogSinceNs = OptionalLong.empty();
+
     ThrottleWait(KafkaConnection connection, Throttling throttling) {
         this.connection = connection;
         this.throttling = throttling;
@@ -78,12 +85,13 @@ final class ThrottleWait {
     }
 
     /** Whether the request must not start yet. If so, the connection gets an event when it may. */
-    boolean holds(FrameCheck.Start start, @Nullable Caller caller) {
+    boolean holds(FrameCheck.Start start, @Nullable Caller caller, long nowNs) {
         if (!isWaiting && caller != null && !isExempt(start)) {
             Throttle own = throttle == null ? throttleOf(connection.identified(caller)) : throttle;
             long waitNs = own.waitNs(kindOf(start.apiKey()));
             if (waitNs > 0) {
                 isWaiting = true;
+                backlogSinceNs = OptionalLong.of(backlogSinceNs.orElse(nowNs));
                 connection.later(Duration.ofNanos(waitNs), () -> isWaiting = false);
             }
         }
@@ -92,6 +100,16 @@ final class ThrottleWait {
 
     boolean isWaiting() {
         return isWaiting;
+    }
+
+    /** All requests that were received have started. */
+    void caughtUp() {
+        backlogSinceNs = OptionalLong.empty();
+    }
+
+    /** When the next request may have been sent: a client that renews its SASL session in time must not lose it to these waits. */
+    long sentAtNs(long nowNs) {
+        return nowNs - Math.min(nowNs - backlogSinceNs.orElse(nowNs), MAX_BACKLOG.toNanos());
     }
 
     void waitedForMemory() {

@@ -50,7 +50,7 @@ final class KafkaConnectionTest {
     private final ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(rig.clock));
     private final Map<Integer, Exchange<ByteBuffer>> started = new LinkedHashMap<>();
     private final List<Integer> cancelled = new ArrayList<>();
-    private final List<Client> clients = new ArrayList<>();
+    private final List<FakeClient> clients = new ArrayList<>();
     private KafkaContext context = rig.context(List.of(
             new Route<>(FakeApi.PRODUCE, true, this::handle),
             Route.of(FakeApi.FETCH, this::handle),
@@ -64,106 +64,18 @@ final class KafkaConnectionTest {
         exchange.cancelOnClose(() -> cancelled.add(request.id()));
     }
 
-    /** The other end of a connection, and its transport. */
-    private final class Client implements Transport {
-        final KafkaConnection connection;
-        final List<ByteBuffer> responses = new ArrayList<>();
-        ByteBuffer input = ByteBuffer.allocate(0);
-        int unreadBytes;
-        boolean reading = true;
-        boolean closed;
-        boolean busy;
-
-        Client(Login login) {
-            connection = new KafkaConnection(context, this, loops.open("kafka"), login);
-            clients.add(this);
-        }
-
-        Client send(byte[]... parts) {
-            byte[] bytes = Frames.join(parts);
-            input = ByteBuffer.allocate(input.remaining() + bytes.length)
-                    .put(input)
-                    .put(bytes)
-                    .flip();
-            connection.onReceived();
-            loops.runAll();
-            return this;
-        }
-
-        void read(int bytes) {
-            unreadBytes -= bytes;
-            connection.onSent(bytes);
-            loops.runAll();
-        }
-
-        List<Integer> correlationIds() {
-            return responses.stream().map(response -> response.getInt(4)).toList();
-        }
-
-        ByteBuffer last() {
-            return responses.get(responses.size() - 1);
-        }
-
-        @Override
-        public String client() {
-            return "test";
-        }
-
-        @Override
-        public String host() {
-            return "192.0.2.1";
-        }
-
-        @Override
-        public ByteBuffer received() {
-            return input.duplicate();
-        }
-
-        @Override
-        public void reserve(int frameBytes) {}
-
-        @Override
-        public void consume(int bytes) {
-            input.position(input.position() + bytes);
-        }
-
-        @Override
-        public int heldBytes() {
-            return input.remaining();
-        }
-
-        @Override
-        public void setBusy(boolean now) {
-            busy = now;
-        }
-
-        @Override
-        public void setReading(boolean on) {
-            reading = on;
-        }
-
-        @Override
-        public void write(List<ByteBuffer> frame, ReadLease lease) {
-            ByteBuffer whole = ByteBuffer.allocate(
-                    frame.stream().mapToInt(ByteBuffer::remaining).sum());
-            frame.forEach(piece -> whole.put(piece.duplicate()));
-            lease.release();
-            responses.add(whole.flip());
-            unreadBytes += whole.remaining();
-        }
-
-        @Override
-        public void close() {
-            closed = true;
-        }
+    private FakeClient open(Login login) {
+        FakeClient client = new FakeClient(context, loops, login);
+        clients.add(client);
+        return client;
     }
 
-    private Client connect() {
-        return new Client(Login.as(Caller.ANONYMOUS));
+    private FakeClient connect() {
+        return open(Login.as(Caller.ANONYMOUS));
     }
 
-    private Client connectWithSasl() {
-        return new Client(Login.bySasl(List.of(ListenerRig.MECHANISM), ListenerRig::caller));
+    private FakeClient connectWithSasl() {
+        return open(Login.bySasl(List.of(ListenerRig.MECHANISM), ListenerRig::caller));
     }
 
     private void respond(int id, int bytes) {
@@ -171,7 +83,7 @@ final class KafkaConnectionTest {
         loops.runAll();
     }
 
-    private void assertClosesAfter(Client client, Duration time, String disconnects) {
+    private void assertClosesAfter(FakeClient client, Duration time, String disconnects) {
         loops.advance(time.minusMillis(1));
         assertThat(client.closed).isFalse();
         loops.advance(Duration.ofMillis(1));
@@ -199,7 +111,7 @@ final class KafkaConnectionTest {
         byte[] member = Frames.join(Frames.string("g"), new byte[4], Frames.string("m"));
         byte[] heartbeat = Frames.of(HeartbeatMessages.API.key(), 0, 1, member);
 
-        Client held = connect().send(heartbeat, heartbeat, fake(Frames.METADATA, 2));
+        FakeClient held = connect().send(heartbeat, heartbeat, fake(Frames.METADATA, 2));
         connect().send(fake(Frames.METADATA, 3));
         loops.advance(TakeoverWait.MAX_WAIT.minusMillis(1));
         assertThat(held.responses).isEmpty();
@@ -218,7 +130,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldPipelineProducesAndRespondInOrder() {
-        Client client =
+        FakeClient client =
                 connect().send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(FETCH, 3), fake(FETCH, 4), fake(PRODUCE, 5));
         assertThat(started).containsOnlyKeys(1, 2);
 
@@ -246,7 +158,7 @@ final class KafkaConnectionTest {
     void shouldHoldTheMemoryOfAResponseUntilItIsWrittenOrTheConnectionCloses(boolean closes) {
         ReadBufferPool pool = new ReadBufferPool(1 << 20);
         ReadLease lease = pool.lease();
-        Client client = connect().send(fake(FETCH, 1));
+        FakeClient client = connect().send(fake(FETCH, 1));
 
         started.get(1).respond(lease.reserve(10, 0), ErrorCode.NONE, lease);
         lease.release();
@@ -262,7 +174,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldKeepAHandlersStateForLaterRequestsUntilTheConnectionCloses() {
-        Client client = connect().send(fake(FETCH, 1));
+        FakeClient client = connect().send(fake(FETCH, 1));
         Cancellable session = () -> cancelled.add(-1);
         started.get(1).connectionState().replace(session);
         started.get(1).respond(ByteBuffer.allocate(0), ErrorCode.NONE);
@@ -281,7 +193,7 @@ final class KafkaConnectionTest {
     void shouldTakeOverTheChargeOfAFetchSoThatItsResponseCountsOnce() {
         Limit limit = rig.shared.responseBytes();
         ReadLease lease = new ReadBufferPool(0).lease();
-        Client client = connect().send(fake(FETCH, 1));
+        FakeClient client = connect().send(fake(FETCH, 1));
         ConsumerFetch.Result read = new ConsumerFetch.Result(
                 new TopicPartition("t", 0), ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(500), null, -1, -1);
         FetchPort handler = (request, callback) -> {
@@ -307,7 +219,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldWriteNothingForAcksZeroAndCloseOnItsError() {
-        Client client = connect().send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(PRODUCE, 3), fake(PRODUCE, 4));
+        FakeClient client = connect().send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(PRODUCE, 3), fake(PRODUCE, 4));
 
         started.get(1).respondNothing();
         respond(2, 0);
@@ -321,7 +233,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldBoundOpenRequestsAndStopReading() {
-        Client client = connect()
+        FakeClient client = connect()
                 .send(IntStream.range(0, 5_000)
                         .mapToObj(id -> fake(PRODUCE, id))
                         .toArray(byte[][]::new));
@@ -341,7 +253,7 @@ final class KafkaConnectionTest {
             queued.add(new FakeQueuedAppends());
             exchange.cancelOnClose(queued.get(request.id()));
         })));
-        Client client = connect().send(fake(PRODUCE, 0), fake(PRODUCE, 1), fake(PRODUCE, 2));
+        FakeClient client = connect().send(fake(PRODUCE, 0), fake(PRODUCE, 1), fake(PRODUCE, 2));
 
         client.connection.onInputEnded();
         loops.advance(Duration.ofSeconds(5));
@@ -354,7 +266,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldStartNothingWhileResponsesAreUnreadAndCloseWithoutProgress() {
-        Client client = connect().send(fake(FETCH, 1), fake(FETCH, 2));
+        FakeClient client = connect().send(fake(FETCH, 1), fake(FETCH, 2));
         respond(1, 2 << 20);
         assertThat(rig.shared.responseBytes().used()).isEqualTo(client.unreadBytes);
 
@@ -367,9 +279,9 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldFreeResponseMemoryWhenItIsFull() {
-        Client stalled = connect().send(fake(FETCH, 1));
-        Client small = connect().send(fake(METADATA, 2));
-        Client large = connect().send(fake(METADATA, 3));
+        FakeClient stalled = connect().send(fake(FETCH, 1));
+        FakeClient small = connect().send(fake(METADATA, 2));
+        FakeClient large = connect().send(fake(METADATA, 3));
 
         respond(1, ListenerRig.SHARED_BYTES / 4 * 5);
         respond(2, 100);
@@ -384,7 +296,7 @@ final class KafkaConnectionTest {
     @Test
     void shouldSendALargeResponseWhileFetchesFillTheMemory() {
         connect().send(fake(FETCH, 1));
-        Client joining = connect().send(fake(METADATA, 2));
+        FakeClient joining = connect().send(fake(METADATA, 2));
 
         respond(1, ListenerRig.SHARED_BYTES);
         respond(2, 100_000);
@@ -442,7 +354,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldNotCountTheWaitForAPasswordCheckAgainstTheClient() {
-        Client client = connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.authenticate("queued"));
+        FakeClient client = connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.authenticate("queued"));
         client.read(client.unreadBytes);
 
         loops.advance(KafkaLimits.AUTHENTICATION_TIMEOUT.multipliedBy(2));
@@ -452,7 +364,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldBeBusyUntilItsResponseIsRead() {
-        Client client = connect().send(fake(FETCH, 1));
+        FakeClient client = connect().send(fake(FETCH, 1));
         respond(1, 10);
         assertThat(client.busy).isTrue();
 
@@ -463,8 +375,8 @@ final class KafkaConnectionTest {
     @Test
     void shouldMakeLargeFramesWaitForTheBudgetAndLetSmallOnesPass() {
         byte[] first = fake(PRODUCE, 1, LARGE);
-        Client slow = connect().send(Arrays.copyOf(first, 8));
-        Client waiting = connect().send(fake(PRODUCE, 2, LARGE));
+        FakeClient slow = connect().send(Arrays.copyOf(first, 8));
+        FakeClient waiting = connect().send(fake(PRODUCE, 2, LARGE));
         connect().send(fake(PRODUCE, 3, 60_000));
         waiting.connection.onInputEnded();
         loops.advance(Duration.ofSeconds(3));
@@ -480,7 +392,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldCloseAStalledFrameThatFillsTheBudget() {
-        Client stalled = connect().send(Arrays.copyOf(fake(PRODUCE, 1, LARGE), 8));
+        FakeClient stalled = connect().send(Arrays.copyOf(fake(PRODUCE, 1, LARGE), 8));
         connect().send(fake(PRODUCE, 2, LARGE));
 
         assertClosesAfter(stalled, KafkaLimits.STALL_TIMEOUT, "incomplete_frame=1");
@@ -489,7 +401,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldCloseAFrameThatArrivesTooSlowly() {
-        Client client = connect().send(new byte[1]);
+        FakeClient client = connect().send(new byte[1]);
         loops.advance(Duration.ofSeconds(20));
         client.send(new byte[1]);
 
@@ -512,7 +424,7 @@ final class KafkaConnectionTest {
     @Test
     void shouldCountNeitherIdleTimeNorAFramesTimeWhileARequestWaits() {
         byte[] next = fake(FETCH, 2);
-        Client client = connect().send(fake(FETCH, 1), Arrays.copyOf(next, 5));
+        FakeClient client = connect().send(fake(FETCH, 1), Arrays.copyOf(next, 5));
         loops.advance(Duration.ofMinutes(5));
         respond(1, 0);
         client.send(Arrays.copyOfRange(next, 5, next.length));
@@ -524,7 +436,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldCancelALongPollWhenTheClientDisconnects() {
-        Client client = connect().send(fake(FETCH, 1), fake(FETCH, 2));
+        FakeClient client = connect().send(fake(FETCH, 1), fake(FETCH, 2));
         assertThat(client.reading).isTrue();
 
         client.connection.onInputEnded();
@@ -537,7 +449,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldHandleWhatAClientSentBeforeItDisconnected() {
-        Client client = connect()
+        FakeClient client = connect()
                 .send(IntStream.range(0, 1_500)
                         .mapToObj(id -> fake(PRODUCE, id))
                         .toArray(byte[][]::new));
@@ -554,9 +466,9 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldCloseOnlyTheConnectionWhoseHandlerThrows() {
-        Client other = connect().send(fake(FETCH, 1));
+        FakeClient other = connect().send(fake(FETCH, 1));
 
-        Client client = connect().send(fake(PRODUCE, 2), fake(PRODUCE, THROWS, LARGE), fake(PRODUCE, 3));
+        FakeClient client = connect().send(fake(PRODUCE, 2), fake(PRODUCE, THROWS, LARGE), fake(PRODUCE, 3));
         respond(1, 0);
 
         assertThat(client.closed).isTrue();
@@ -584,7 +496,7 @@ final class KafkaConnectionTest {
         "47455420, wrong_protocol"
     })
     void shouldCloseOnABadFrameAsSoonAsItShows(String hex, String reason) {
-        Client client = connect().send(HexFormat.of().parseHex(hex.replace(" ", "")));
+        FakeClient client = connect().send(HexFormat.of().parseHex(hex.replace(" ", "")));
 
         assertThat(client.closed).isTrue();
         assertThat(rig.disconnects()).isEqualTo(reason + "=1");
@@ -592,7 +504,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldListItsRoutesAndRefuseATooNewApiVersionsInTheOldestLayout() {
-        Client client = connect().send(Frames.apiVersions(5, 7), Frames.apiVersions(0, 8));
+        FakeClient client = connect().send(Frames.apiVersions(5, 7), Frames.apiVersions(0, 8));
 
         assertThat(client.responses)
                 .map(response -> HexFormat.of().formatHex(response.array()))
@@ -605,7 +517,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldAdvertiseTheSecondVersionOfTransactionsOnceTheClusterHasThem() {
-        Client client = connect().send(Frames.of(18, 3, 1, new byte[] {0, 1, 1, 0}));
+        FakeClient client = connect().send(Frames.of(18, 3, 1, new byte[] {0, 1, 1, 0}));
         rig.hasTransactions = true;
         client.send(Frames.of(18, 3, 2, new byte[] {0, 1, 1, 0}));
 
@@ -628,13 +540,13 @@ final class KafkaConnectionTest {
     }
 
     /** A first request of 3,000 bytes at 1,000 a second, which leaves a wait of two seconds. */
-    private Client throttled() {
+    private FakeClient throttled() {
         rig.shared
                 .throttling()
                 .adopt(List.of(new ClientQuota(
                         QuotaEntity.ofClient(QuotaEntity.Part.ABSENT, QuotaEntity.Part.named("c")),
                         Map.of(QuotaKey.PRODUCER_BYTE_RATE, 1_000.0))));
-        Client client = connect().send(fake(PRODUCE, 1));
+        FakeClient client = connect().send(fake(PRODUCE, 1));
         started.get(1).caller().throttle().produced(3_000);
         return client;
     }
@@ -642,7 +554,7 @@ final class KafkaConnectionTest {
     /** librdkafka does not wait by itself (librdkafka#5592). */
     @Test
     void shouldRespondAtOnceAndHoldBackTheNextRequestOfAThrottledClient() {
-        Client client = throttled();
+        FakeClient client = throttled();
         respond(1, 0);
 
         client.send(fake(METADATA, 2));
@@ -661,7 +573,7 @@ final class KafkaConnectionTest {
     void shouldHoldBackTheFirstRequestOfAClientThatHasReconnected() {
         throttled();
 
-        Client again = connect().send(Frames.apiVersions(0, 7), fake(PRODUCE, 2));
+        FakeClient again = connect().send(Frames.apiVersions(0, 7), fake(PRODUCE, 2));
 
         assertThat(again.correlationIds()).containsExactly(7);
         assertThat(started).containsOnlyKeys(1);
@@ -671,7 +583,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldKeepWhatAThrottledClientSentWithoutAcksBeforeItClosed() {
-        Client client = throttled();
+        FakeClient client = throttled();
         started.get(1).respondNothing();
 
         client.send(fake(PRODUCE, 2)).connection.onInputEnded();
@@ -682,7 +594,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldNotRespondAfterAStorageFailure() {
-        Client client = connect().send(fake(PRODUCE, 1));
+        FakeClient client = connect().send(fake(PRODUCE, 1));
         rig.storageFailed = true;
 
         respond(1, 0);
@@ -693,7 +605,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldSendOpenResponsesBeforeItStops() {
-        Client client = connect().send(fake(PRODUCE, 1));
+        FakeClient client = connect().send(fake(PRODUCE, 1));
 
         client.connection.stop();
         client.send(fake(PRODUCE, 2));
@@ -709,7 +621,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldAuthenticateInSeveralStepsAndOnlyOnce() {
-        Client client = connectWithSasl()
+        FakeClient client = connectWithSasl()
                 .send(
                         Frames.apiVersions(0, 0),
                         Frames.handshake(1, "FAKE"),
@@ -726,8 +638,8 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldCountResponsesBeforeTheLoopTakesThem() {
-        Client gone = connect().send(fake(FETCH, 1));
-        Client late = connect().send(fake(METADATA, 2));
+        FakeClient gone = connect().send(fake(FETCH, 1));
+        FakeClient late = connect().send(fake(METADATA, 2));
 
         started.get(1).respond(ByteBuffer.allocate(ListenerRig.SHARED_BYTES / 4 * 5), ErrorCode.NONE);
         assertThat(rig.shared.responseBytes().isFull()).isTrue();
@@ -759,9 +671,9 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldExchangeBareTokensAfterHandshakeVersionZero() {
-        Client client = connectWithSasl()
+        FakeClient client = connectWithSasl()
                 .send(Frames.handshake(0, "FAKE"), Frames.token("hello"), Frames.token("alice:secret"), fake(FETCH, 3));
-        Client wrong = connectWithSasl().send(Frames.handshake(0, "FAKE"), Frames.token(""));
+        FakeClient wrong = connectWithSasl().send(Frames.handshake(0, "FAKE"), Frames.token(""));
         wrong.read(wrong.unreadBytes);
 
         assertThat(client.responses.subList(1, 3))
@@ -775,7 +687,7 @@ final class KafkaConnectionTest {
     @ParameterizedTest
     @ValueSource(strings = {"alice:wrong", "broker-1:secret"})
     void shouldFailAfterADelayWithOneTextAndAllowNoSecondTry(String token) {
-        Client client = connectWithSasl()
+        FakeClient client = connectWithSasl()
                 .send(
                         Frames.handshake(1, "FAKE"),
                         Frames.authenticate(token),
@@ -801,7 +713,7 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldRefuseAnUnknownMechanismAndStepsOutOfOrder() {
-        List<Client> refused = List.of(
+        List<FakeClient> refused = List.of(
                 connectWithSasl().send(Frames.handshake(1, "GSSAPI")),
                 connectWithSasl().send(Frames.authenticate("alice:secret")),
                 connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.handshake(1, "FAKE")));
@@ -819,7 +731,7 @@ final class KafkaConnectionTest {
         connectWithSasl().send(fake(METADATA, 1));
         connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.authenticate("hello"), fake(PRODUCE, 2));
         connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.authenticate("x".repeat(20_000)));
-        Client slow = connectWithSasl().send(Frames.handshake(1, "FAKE"));
+        FakeClient slow = connectWithSasl().send(Frames.handshake(1, "FAKE"));
 
         assertClosesAfter(slow, KafkaLimits.AUTHENTICATION_TIMEOUT, "authentication=3 oversized=1");
         assertThat(started).isEmpty();

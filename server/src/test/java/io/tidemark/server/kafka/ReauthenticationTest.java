@@ -5,20 +5,22 @@ import static io.tidemark.server.kafka.Frames.fake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
+import io.tidemark.model.QuotaEntity;
+import io.tidemark.model.QuotaKey;
 import io.tidemark.server.kafka.sasl.Lifetime;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.sasl.SaslMechanisms;
 import io.tidemark.server.kafka.sasl.SaslSession;
 import io.tidemark.server.kafka.sasl.SaslStep;
+import io.tidemark.server.quota.Throttle;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,90 +72,23 @@ final class ReauthenticationTest {
         return new SaslStep.Success(new Principal(words[0]), new byte[0], Optional.of(new Lifetime(left, left)));
     }
 
-    /** A client that reads each response at once. */
-    private final class Client implements Transport {
-        final KafkaConnection connection;
-        final List<ByteBuffer> responses = new ArrayList<>();
-        ByteBuffer input = ByteBuffer.allocate(0);
-        boolean closed;
+    private FakeClient open(SaslMechanism mechanism, Duration maxSession) {
+        Login login = Login.bySasl(List.of(SaslMechanisms.limited(mechanism, maxSession)), ListenerRig::caller);
+        FakeClient client = new FakeClient(context, loops, login);
+        client.readsAtOnce = true;
+        return client;
+    }
 
-        Client(SaslMechanism mechanism, Duration maxSession) {
-            Login login = Login.bySasl(List.of(SaslMechanisms.limited(mechanism, maxSession)), ListenerRig::caller);
-            connection = new KafkaConnection(context, this, loops.open("kafka"), login);
-        }
-
-        Client send(byte[]... parts) {
-            byte[] unread = new byte[input.remaining()];
-            input.get(unread);
-            input = ByteBuffer.wrap(Frames.join(unread, Frames.join(parts)));
-            connection.onReceived();
-            loops.runAll();
-            return this;
-        }
-
-        ByteBuffer last() {
-            return responses.get(responses.size() - 1);
-        }
-
-        long lifetimeMs() {
-            return last().getLong(last().limit() - Long.BYTES);
-        }
-
-        @Override
-        public String client() {
-            return "test";
-        }
-
-        @Override
-        public String host() {
-            return "192.0.2.1";
-        }
-
-        @Override
-        public ByteBuffer received() {
-            return input.duplicate();
-        }
-
-        @Override
-        public void reserve(int frameBytes) {}
-
-        @Override
-        public void consume(int bytes) {
-            input.position(input.position() + bytes);
-        }
-
-        @Override
-        public int heldBytes() {
-            return input.remaining();
-        }
-
-        @Override
-        public void setBusy(boolean busy) {}
-
-        @Override
-        public void setReading(boolean on) {}
-
-        @Override
-        public void write(List<ByteBuffer> frame, ReadLease lease) {
-            ByteBuffer whole = ByteBuffer.allocate(
-                    frame.stream().mapToInt(ByteBuffer::remaining).sum());
-            frame.forEach(piece -> whole.put(piece.duplicate()));
-            responses.add(whole.flip());
-            connection.onLoop(() -> connection.onSent(whole.limit()));
-        }
-
-        @Override
-        public void close() {
-            closed = true;
-        }
+    private static long lifetimeMs(FakeClient client) {
+        return client.last().getLong(client.last().limit() - Long.BYTES);
     }
 
     private static byte[] login(String token) {
         return Frames.join(Frames.handshake(1, "FAKE"), Frames.of(36, 1, 2, Frames.token(token)));
     }
 
-    private Client alice() {
-        return new Client(ListenerRig.MECHANISM, SESSION).send(login("alice:secret"));
+    private FakeClient alice() {
+        return open(ListenerRig.MECHANISM, SESSION).send(login("alice:secret"));
     }
 
     private void respond(int id) {
@@ -170,26 +105,46 @@ final class ReauthenticationTest {
         "9223372036854775807, 9223372036854775807, 2147483647"
     })
     void shouldAnnounceTheLesserOfTheTokensLifeAndTheSetting(long tokenMs, long settingMs, long expectedMs) {
-        Client client = new Client(TOKENS, Duration.ofMillis(settingMs)).send(login("alice " + tokenMs));
+        FakeClient client = open(TOKENS, Duration.ofMillis(settingMs)).send(login("alice " + tokenMs));
 
-        assertThat(client.lifetimeMs()).isEqualTo(expectedMs);
+        assertThat(lifetimeMs(client)).isEqualTo(expectedMs);
         client.send(fake(PRODUCE, 3));
         assertThat(started).containsOnlyKeys(3);
+    }
+
+    @Test
+    void shouldNotCloseAConnectionWhoseRenewalWaitsBehindThrottledRequests() {
+        rig.shared
+                .throttling()
+                .adopt(List.of(new ClientQuota(
+                        QuotaEntity.ofClient(QuotaEntity.Part.DEFAULT, QuotaEntity.Part.ABSENT),
+                        Map.of(QuotaKey.PRODUCER_BYTE_RATE, 1.0))));
+        FakeClient client = alice().send(fake(PRODUCE, 3));
+        loops.advance(SESSION.dividedBy(2));
+        started.get(3).caller().throttle().produced(100);
+        respond(3);
+
+        client.send(fake(PRODUCE, 4), login("alice:secret"));
+        loops.advance(Throttle.MAX_WAIT);
+        respond(4);
+
+        assertThat(client.closed).isFalse();
+        assertThat(lifetimeMs(client)).isEqualTo(SESSION.toMillis());
     }
 
     // KAFKA-13848
     @Test
     void shouldNotGiveAnEndlessSessionForATokenThatExpiresDuringItsCheck() {
-        Client client = new Client(TOKENS, Duration.ZERO).send(login("alice -1"), fake(PRODUCE, 3));
+        FakeClient client = open(TOKENS, Duration.ZERO).send(login("alice -1"), fake(PRODUCE, 3));
 
-        assertThat(client.lifetimeMs()).isOne();
+        assertThat(lifetimeMs(client)).isOne();
         assertThat(client.closed).isTrue();
         assertThat(started).isEmpty();
     }
 
     @Test
     void shouldRenewASessionBetweenPipelinedProducesAndKeepTheOrderOfResponses() {
-        Client client = alice();
+        FakeClient client = alice();
         loops.advance(SESSION.minusSeconds(1));
 
         client.send(fake(PRODUCE, 10), fake(PRODUCE, 11), login("alice:secret"), fake(PRODUCE, 12));
@@ -210,7 +165,7 @@ final class ReauthenticationTest {
     @ValueSource(ints = {0, 1})
     void shouldRespondToWhatIsOpenAndCloseAtTheFirstRequestAfterTheExpiry(int handshakeVersion) {
         byte[] password = handshakeVersion == 0 ? Frames.token("alice:secret") : Frames.authenticate("alice:secret");
-        Client client = new Client(ListenerRig.MECHANISM, SESSION)
+        FakeClient client = open(ListenerRig.MECHANISM, SESSION)
                 .send(Frames.handshake(handshakeVersion, "FAKE"), password, fake(PRODUCE, 10));
         loops.advance(SESSION);
 
@@ -226,7 +181,7 @@ final class ReauthenticationTest {
 
     @Test
     void shouldNotExtendASessionByAnExchangeThatIsNotFinished() {
-        Client client = alice().send(login("hello"));
+        FakeClient client = alice().send(login("hello"));
         loops.advance(SESSION);
 
         client.send(fake(PRODUCE, 10));
@@ -238,7 +193,7 @@ final class ReauthenticationTest {
     @ParameterizedTest
     @CsvSource({"bob:secret, cannot change the principal from alice to bob", "alice:deleted, invalid user name"})
     void shouldCloseIfTheRenewalFails(String token, String message) {
-        Client client = alice().send(login(token), fake(PRODUCE, 10));
+        FakeClient client = alice().send(login(token), fake(PRODUCE, 10));
         loops.advance(Slot.FAILED_AUTHENTICATION_DELAY);
 
         assertThat((int) client.last().getShort(8)).isEqualTo(KafkaError.SASL_AUTHENTICATION_FAILED.code());
@@ -249,7 +204,7 @@ final class ReauthenticationTest {
 
     @Test
     void shouldCloseWithoutAFailureWhileThereIsNoVerdict() {
-        Client client = new Client(TOKENS, Duration.ZERO).send(login("busy"));
+        FakeClient client = open(TOKENS, Duration.ZERO).send(login("busy"));
 
         assertThat(client.responses).hasSize(1);
         assertThat(rig.disconnects()).isEqualTo("unavailable=1");
@@ -257,10 +212,10 @@ final class ReauthenticationTest {
 
     @Test
     void shouldTakeALargerFrameForAToken() {
-        Client large = new Client(TOKENS, Duration.ZERO).send(login("alice 5000 " + "x".repeat(40_000)));
-        new Client(TOKENS, Duration.ZERO).send(login("x".repeat(KafkaLimits.MAX_TOKEN_FRAME_BYTES)));
+        FakeClient large = open(TOKENS, Duration.ZERO).send(login("alice 5000 " + "x".repeat(40_000)));
+        open(TOKENS, Duration.ZERO).send(login("x".repeat(KafkaLimits.MAX_TOKEN_FRAME_BYTES)));
 
-        assertThat(large.lifetimeMs()).isEqualTo(5_000);
+        assertThat(lifetimeMs(large)).isEqualTo(5_000);
         assertThat(rig.disconnects()).isEqualTo("oversized=1");
     }
 }
