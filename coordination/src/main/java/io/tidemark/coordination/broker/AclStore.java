@@ -9,6 +9,7 @@ import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.EventLoop;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
     private static final int MAX_LOGGED = 100;
 
-    private final WatchedSet<Entry, Boolean> set;
+    private final WatchedSet<Key, Boolean> set;
     private final Consumer<List<Acl>> listener;
 
     private volatile List<String> unreadable = List.of();
@@ -45,12 +46,12 @@ public final class AclStore {
         record Refused(ErrorCode error, String message) implements Outcome {}
     }
 
-    /** A key of the set; the values mean nothing. */
-    private sealed interface Entry {}
+    /** The values of the set mean nothing. */
+    private sealed interface Key {}
 
-    private record Readable(Acl acl) implements Entry {}
+    private record Known(Acl acl) implements Key {}
 
-    private record Unreadable(String json) implements Entry {}
+    private record Unknown(String json) implements Key {}
 
     /**
      * @param loop need not be the session's, and should not if there are many ACLs
@@ -71,7 +72,7 @@ public final class AclStore {
         set.start();
     }
 
-    private void adopt(Map<Entry, Boolean> entries, String problem) {
+    private void adopt(List<Map.Entry<Key, Boolean>> entries, String problem) {
         StoredAcls stored = stored(entries);
         List<String> skipped = problem.isEmpty() ? stored.unreadable() : List.of(problem);
         if (!skipped.isEmpty() && !skipped.equals(unreadable)) {
@@ -80,7 +81,7 @@ public final class AclStore {
                     skipped.stream().limit(MAX_LOGGED).toList());
         }
         unreadable = skipped;
-        listener.accept(stored.inForce());
+        listener.accept(skipped.isEmpty() ? stored.readable() : stored.inForce());
     }
 
     /** How many entries cannot be read; 1 if a whole node cannot. */
@@ -98,32 +99,32 @@ public final class AclStore {
     }
 
     /** Looks only at the entries that the change names and at their twins. Returns its effect. */
-    private static AclChange apply(AclChange change, Map<Entry, Boolean> entries) {
+    private static AclChange apply(AclChange change, SetDraft<Key, Boolean> entries) {
         List<Acl> before = Stream.concat(change.create().stream(), change.delete().stream())
                 .flatMap(acl -> Stream.concat(Stream.of(acl), acl.twin().stream()))
-                .filter(acl -> entries.containsKey(new Readable(acl)))
+                .filter(acl -> entries.get(new Known(acl)).isPresent())
                 .toList();
         List<Acl> after = change.applyTo(before);
         Set<Acl> kept = new HashSet<>(after);
-        before.stream().filter(acl -> !kept.contains(acl)).forEach(acl -> entries.remove(new Readable(acl)));
-        after.forEach(acl -> entries.put(new Readable(acl), true));
+        before.stream().filter(acl -> !kept.contains(acl)).forEach(acl -> entries.remove(new Known(acl)));
+        after.forEach(acl -> entries.put(new Known(acl), true));
         return change.effectOn(before);
     }
 
-    private static StoredAcls stored(Map<Entry, Boolean> entries) {
+    private static StoredAcls stored(Collection<Map.Entry<Key, Boolean>> entries) {
         List<Acl> readable = new ArrayList<>();
         List<String> unreadable = new ArrayList<>();
-        for (Entry entry : entries.keySet()) {
-            if (entry instanceof Readable known) {
+        for (Map.Entry<Key, Boolean> entry : entries) {
+            if (entry.getKey() instanceof Known known) {
                 readable.add(known.acl());
-            } else if (entry instanceof Unreadable unknown) {
+            } else if (entry.getKey() instanceof Unknown unknown) {
                 unreadable.add(unknown.json());
             }
         }
         return new StoredAcls(readable, unreadable);
     }
 
-    private static final class Kind implements SetKind<Entry, Boolean> {
+    private static final class Kind implements SetKind<Key, Boolean> {
         private static final AclChange NO_CHANGE = new AclChange(List.of(), List.of());
 
         @Override
@@ -132,26 +133,26 @@ public final class AclStore {
         }
 
         @Override
-        public Decoded<Map<Entry, Boolean>> decode(String text) {
+        public Decoded<Map<Key, Boolean>> decode(String text) {
             return StoredAcls.decode(text).map(stored -> {
-                Map<Entry, Boolean> entries = new LinkedHashMap<>();
+                Map<Key, Boolean> entries = new LinkedHashMap<>();
                 // An older version may have added an entry beside its strict twin, which this drops.
-                NO_CHANGE.applyTo(stored.readable()).forEach(acl -> entries.put(new Readable(acl), true));
-                stored.unreadable().forEach(json -> entries.put(new Unreadable(json), true));
+                NO_CHANGE.applyTo(stored.readable()).forEach(acl -> entries.put(new Known(acl), true));
+                stored.unreadable().forEach(json -> entries.put(new Unknown(json), true));
                 return entries;
             });
         }
 
         @Override
-        public String encode(Map<Entry, Boolean> entries, String carry, boolean inChunk) {
+        public String encode(Collection<Map.Entry<Key, Boolean>> entries, String carry, boolean inChunk) {
             return inChunk
                     ? stored(entries).encodeChunk(carry)
                     : stored(entries).encode(carry);
         }
 
         @Override
-        public Optional<String> needsFormat3(Entry entry) {
-            return entry instanceof Readable known && known.acl().needsFormat3()
+        public Optional<String> needsFormat3(Key key) {
+            return key instanceof Known known && known.acl().needsFormat3()
                     ? Optional.of("the ACL " + known.acl())
                     : Optional.empty();
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,18 @@ final class ChunkPlan<K, V> {
     }
 
     /** @param names gives a new name at each call */
-    ChunkPlan(SetKind<K, V> kind, List<Chunk<K, V>> before, Map<K, V> after, Supplier<String> names) {
+    ChunkPlan(SetKind<K, V> kind, List<Chunk<K, V>> before, SetDraft<K, V> draft, Supplier<String> names) {
         this.kind = kind;
         this.names = names;
-        Map<K, V> unplaced = new LinkedHashMap<>(after);
+        Predicate<Chunk<K, V>> isChanged = draft.changedChunks();
         List<Part<K, V>> parts = new ArrayList<>();
-        before.forEach(chunk -> append(parts, remainsOf(chunk, unplaced), MAX_ENTRIES / 2));
-        append(parts, new Part<>(unplaced, ZkCodec.NOTHING_CARRIED, null), MAX_ENTRIES);
+        for (Chunk<K, V> chunk : before) {
+            Part<K, V> part = isChanged.test(chunk) || chunk.name().equals(Chunk.IN_ROOT)
+                    ? new Part<>(draft.remainsOf(List.of(chunk)), chunk.carry(), null)
+                    : new Part<>(chunk.entries(), chunk.carry(), chunk);
+            append(parts, part, MAX_ENTRIES / 2);
+        }
+        append(parts, new Part<>(draft.added(), ZkCodec.NOTHING_CARRIED, null), MAX_ENTRIES);
         for (Part<K, V> part : parts) {
             if (part.unchanged() != null) {
                 chunks.add(part.unchanged());
@@ -56,20 +62,6 @@ final class ChunkPlan<K, V> {
     /** Of the chunks that must be created, by name. */
     Map<String, String> newTexts() {
         return newTexts;
-    }
-
-    /** Takes the chunk's entries out of {@code unplaced}. */
-    private Part<K, V> remainsOf(Chunk<K, V> chunk, Map<K, V> unplaced) {
-        Map<K, V> remains = new LinkedHashMap<>();
-        boolean unchanged = !chunk.name().equals(Chunk.IN_ROOT);
-        for (Map.Entry<K, V> old : chunk.entries().entrySet()) {
-            V value = unplaced.remove(old.getKey());
-            unchanged &= old.getValue().equals(value);
-            if (value != null) {
-                remains.put(old.getKey(), value);
-            }
-        }
-        return new Part<>(remains, chunk.carry(), unchanged ? chunk : null);
     }
 
     /** Joins it to the last part if one of them is written anyway, and they have at most {@code limit} entries together. */
@@ -94,7 +86,7 @@ final class ChunkPlan<K, V> {
         if (!maySplit || entries.size() <= MAX_ENTRIES) {
             Map<K, V> content = new LinkedHashMap<>();
             entries.forEach(entry -> content.put(entry.getKey(), entry.getValue()));
-            String text = kind.encode(content, carry, true);
+            String text = kind.encode(entries, carry, true);
             int bytes = Chunk.bytesOf(text);
             if (!maySplit || bytes <= MAX_BYTES) {
                 Chunk<K, V> chunk = new Chunk<>(names.get(), bytes, content, carry);

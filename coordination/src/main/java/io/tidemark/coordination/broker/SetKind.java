@@ -2,6 +2,7 @@ package io.tidemark.coordination.broker;
 
 import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.model.StorageFormat;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,13 +32,13 @@ interface SetKind<K, V> {
      * @param carry that of {@link #decode}
      * @param inChunk whether no broker below storage format 3 will read it
      */
-    String encode(Map<K, V> entries, String carry, boolean inChunk);
+    String encode(Collection<Map.Entry<K, V>> entries, String carry, boolean inChunk);
 
     /** The entry in words, if only a cluster of storage format 3 may store it. */
     Optional<String> needsFormat3(K key);
 
-    /** How many of them count against the limits. */
-    default int size(Map<K, V> entries) {
-        return entries.size();
+    /** Whether the entry counts against the limits. */
+    default boolean counts(K key) {
+        return true;
     }
 }

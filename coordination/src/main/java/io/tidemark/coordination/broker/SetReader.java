@@ -8,9 +8,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +31,7 @@ final class SetReader<K, V> {
     private final EventLoop loop;
     private final SetKind<K, V> kind;
     private final WatchedNode node;
+    private final ChunkIndex<K, V> index;
     private final Consumer<Content<K, V>> listener;
     private final Runnable onOvertaken;
     private final Map<String, Chunk<K, V>> cache = new HashMap<>();
@@ -50,16 +49,19 @@ final class SetReader<K, V> {
      * @param root null if there is none
      * @param problem why the set is damaged, and so has no entries; else empty
      */
-    record Content<K, V>(
-            @Nullable ZkNode root, boolean inChunks, List<Chunk<K, V>> chunks, Map<K, V> entries, String problem) {
+    record Content<K, V>(@Nullable ZkNode root, boolean inChunks, List<Chunk<K, V>> chunks, String problem) {
         static <K, V> Content<K, V> of(@Nullable ZkNode root, boolean inChunks, List<Chunk<K, V>> chunks) {
-            Map<K, V> entries = new LinkedHashMap<>();
-            chunks.forEach(chunk -> entries.putAll(chunk.entries()));
-            return new Content<>(root, inChunks, chunks, Collections.unmodifiableMap(entries), "");
+            return new Content<>(root, inChunks, chunks, "");
         }
 
         static <K, V> Content<K, V> damaged(ZkNode root, String problem) {
-            return new Content<>(root, false, List.of(), Collections.emptyMap(), problem);
+            return new Content<>(root, false, List.of(), problem);
+        }
+
+        List<Map.Entry<K, V>> entries() {
+            List<Map.Entry<K, V>> entries = new ArrayList<>();
+            chunks.forEach(chunk -> entries.addAll(chunk.entries().entrySet()));
+            return entries;
         }
     }
 
@@ -74,6 +76,7 @@ final class SetReader<K, V> {
         this.loop = loop;
         this.kind = kind;
         this.node = new WatchedNode(session, loop, kind.spec().path());
+        this.index = new ChunkIndex<>(kind::counts);
         this.listener = listener;
         this.onOvertaken = onOvertaken;
     }
@@ -87,7 +90,12 @@ final class SetReader<K, V> {
         return Optional.ofNullable(current);
     }
 
-    /** Gives the set as it is now or later, or nothing if ZooKeeper does not respond. */
+    /** Of the {@link #current} set, and valid only in this task of the loop. */
+    SetDraft<K, V> newDraft() {
+        return new SetDraft<>(index);
+    }
+
+    /** Gives the {@link #current} set as it is now or later, or nothing if ZooKeeper does not respond. */
     void read(Consumer<Optional<Content<K, V>>> callback) {
         node.read(found -> {
             if (WatchedNode.isConclusive(found)) {
@@ -126,7 +134,7 @@ final class SetReader<K, V> {
                 && known.problem().isEmpty()
                 && known.root() != null
                 && known.root().data().equals(root.data())) {
-            current = new Content<>(root, known.inChunks(), known.chunks(), known.entries(), "");
+            current = Content.of(root, known.inChunks(), known.chunks());
             served.forEach(waiter -> waiter.accept(current()));
         } else {
             ChunkList.decode(root.data())
@@ -151,6 +159,7 @@ final class SetReader<K, V> {
                 && !content.problem().isEmpty()
                 && content.problem().equals(current.problem());
         current = content;
+        index.update(content.chunks());
         overtaken = 0;
         if (!isKnownDamage) {
             listener.accept(content);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -68,18 +69,21 @@ sealed interface SetWrite<K, V> {
      * @param names gives the name of a new chunk
      */
     static <K, V> SetWrite<K, V> of(
-            SetKind<K, V> kind, Content<K, V> before, Map<K, V> after, int format, Supplier<String> names) {
+            SetKind<K, V> kind, Content<K, V> before, SetDraft<K, V> draft, int format, Supplier<String> names) {
         SetKind.Spec spec = kind.spec();
-        if (exceeds(kind.size(after), kind.size(before.entries()), spec.max())) {
+        int count = draft.countAfter(kind::counts);
+        if (exceeds(count, draft.countBefore(), spec.max())) {
             return new Refused<>(
                     ErrorCode.POLICY_VIOLATION,
                     "a cluster can have at most " + spec.max() + " " + spec.noun()
-                            + ", and this change would result in " + kind.size(after));
+                            + ", and this change would result in " + count);
         }
         if (format < StorageFormat.LARGE_TOPICS) {
-            return inOneNode(kind, before, after, format);
+            return exceeds(count, draft.countBefore(), spec.maxInOneNode())
+                    ? tooLarge(spec.maxInOneNode() + " " + spec.noun(), format)
+                    : inOneNode(kind, before, draft, format);
         }
-        ChunkPlan<K, V> plan = new ChunkPlan<>(kind, before.chunks(), after, names);
+        ChunkPlan<K, V> plan = new ChunkPlan<>(kind, before.chunks(), draft, names);
         if (exceeds(bytes(plan.chunks()), bytes(before.chunks()), MAX_BYTES)
                 || !plan.newTexts().values().stream().allMatch(WatchedNode::fits)) {
             return new Refused<>(
@@ -99,24 +103,21 @@ sealed interface SetWrite<K, V> {
     }
 
     private static <K, V> SetWrite<K, V> inOneNode(
-            SetKind<K, V> kind, Content<K, V> before, Map<K, V> after, int format) {
-        for (K key : after.keySet()) {
-            String tooNew = before.entries().containsKey(key)
-                    ? ""
-                    : kind.needsFormat3(key).orElse("");
-            if (!tooNew.isEmpty()) {
-                return new Refused<>(ErrorCode.FORMAT_TOO_OLD, ClusterFormat.tooOld(tooNew, format));
-            }
+            SetKind<K, V> kind, Content<K, V> before, SetDraft<K, V> draft, int format) {
+        Map<K, V> added = draft.added();
+        Optional<String> tooNew = added.keySet().stream()
+                .flatMap(key -> kind.needsFormat3(key).stream())
+                .findFirst();
+        if (tooNew.isPresent()) {
+            return new Refused<>(ErrorCode.FORMAT_TOO_OLD, ClusterFormat.tooOld(tooNew.get(), format));
         }
-        SetKind.Spec spec = kind.spec();
-        if (exceeds(kind.size(after), kind.size(before.entries()), spec.maxInOneNode())) {
-            return tooLarge(spec.maxInOneNode() + " " + spec.noun(), format);
-        }
+        Map<K, V> after = draft.remainsOf(before.chunks());
+        after.putAll(added);
         String carry = before.chunks().stream().map(Chunk::carry).findFirst().orElse(ZkCodec.NOTHING_CARRIED);
-        String text = kind.encode(after, carry, false);
+        String text = kind.encode(after.entrySet(), carry, false);
         return WatchedNode.fits(text)
                 ? new Nodes<>(text, List.of(), Collections.emptyMap())
-                : tooLarge(WatchedNode.MAX_BYTES + " bytes of " + spec.noun(), format);
+                : tooLarge(WatchedNode.MAX_BYTES + " bytes of " + kind.spec().noun(), format);
     }
 
     private static <K, V> SetWrite<K, V> tooLarge(String limit, int format) {

@@ -10,9 +10,9 @@ import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.Randomness;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -85,9 +85,12 @@ public final class UserStore {
                 (error, message) -> callback.accept(new Outcome(error, message, List.of())));
     }
 
-    private void adopt(Map<Optional<String>, StoredUsers> parts, String problem) {
-        StoredUsers users = StoredUsers.join(parts.values());
-        int skipped = problem.isEmpty() ? users.size() - users.list().size() : 1;
+    private void adopt(List<Map.Entry<Optional<String>, StoredUsers>> parts, String problem) {
+        StoredUsers users = join(parts);
+        // Each part remembers its list, so only new users are examined.
+        int usable =
+                parts.stream().mapToInt(part -> part.getValue().list().size()).sum();
+        int skipped = problem.isEmpty() ? users.size() - usable : 1;
         if (!problem.isEmpty()) {
             LOG.error("no SASL user can authenticate: {}", problem);
         } else if (skipped > 0 && skipped != unreadable) {
@@ -101,16 +104,21 @@ public final class UserStore {
     }
 
     /** Looks only at the users that the changes name. */
-    private List<UserChange.Result> apply(List<UserChange> changes, Map<Optional<String>, StoredUsers> parts) {
-        List<StoredUsers> named = Stream.concat(
+    private List<UserChange.Result> apply(List<UserChange> changes, SetDraft<Optional<String>, StoredUsers> draft) {
+        List<Optional<String>> keys = Stream.concat(
                         Stream.of(DECOY_KEY),
                         changes.stream().map(change -> Optional.of(change.user().name())))
-                .map(parts::remove)
-                .filter(Objects::nonNull)
                 .toList();
-        StoredUsers.Changed changed = StoredUsers.join(named).apply(changes, randomness);
-        parts.putAll(changed.users().split());
+        StoredUsers before = StoredUsers.join(
+                keys.stream().flatMap(key -> draft.get(key).stream()).toList());
+        StoredUsers.Changed changed = before.apply(changes, randomness);
+        keys.forEach(draft::remove);
+        changed.users().split().forEach(draft::put);
         return changed.results();
+    }
+
+    private static StoredUsers join(Collection<Map.Entry<Optional<String>, StoredUsers>> parts) {
+        return StoredUsers.join(parts.stream().map(Map.Entry::getValue).toList());
     }
 
     private static final class Kind implements SetKind<Optional<String>, StoredUsers> {
@@ -125,8 +133,9 @@ public final class UserStore {
         }
 
         @Override
-        public String encode(Map<Optional<String>, StoredUsers> parts, String carry, boolean inChunk) {
-            return StoredUsers.join(parts.values()).encode(carry);
+        public String encode(
+                Collection<Map.Entry<Optional<String>, StoredUsers>> parts, String carry, boolean inChunk) {
+            return join(parts).encode(carry);
         }
 
         @Override
@@ -135,8 +144,8 @@ public final class UserStore {
         }
 
         @Override
-        public int size(Map<Optional<String>, StoredUsers> parts) {
-            return parts.size() - (parts.containsKey(DECOY_KEY) ? 1 : 0);
+        public boolean counts(Optional<String> key) {
+            return !key.equals(DECOY_KEY);
         }
     }
 }

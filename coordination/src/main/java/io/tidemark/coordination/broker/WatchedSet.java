@@ -15,7 +15,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,10 +55,11 @@ final class WatchedSet<K, V> {
 
     /** @param edit changes the entries, and returns what reports its success */
     private record Change<K, V>(
-            Function<Map<K, V>, Runnable> edit, boolean validateOnly, BiConsumer<ErrorCode, String> refused) {}
+            Function<SetDraft<K, V>, Runnable> edit, boolean validateOnly, BiConsumer<ErrorCode, String> refused) {}
 
     /** @param listener gets all entries after each change, and why there are none if the set is damaged, else an empty text */
-    WatchedSet(ZkSession session, EventLoop loop, SetKind<K, V> kind, BiConsumer<Map<K, V>, String> listener) {
+    WatchedSet(
+            ZkSession session, EventLoop loop, SetKind<K, V> kind, BiConsumer<List<Map.Entry<K, V>>, String> listener) {
         this.session = session;
         this.loop = loop;
         this.kind = kind;
@@ -79,15 +79,15 @@ final class WatchedSet<K, V> {
      * Calls back once: {@code done} when the change is durable and the listener has it, or {@code refused}. After REQUEST_TIMED_OUT the
      * outcome is unknown; after any other error nothing has changed. Changes that wait are written together, in their order.
      *
-     * @param edit changes the map that it is given, and nothing else: it may run more than once
+     * @param edit changes the draft that it is given, and nothing else: it may run more than once
      */
     <R> void change(
-            Function<Map<K, V>, R> edit,
+            Function<SetDraft<K, V>, R> edit,
             boolean validateOnly,
             Consumer<R> done,
             BiConsumer<ErrorCode, String> refused) {
-        Function<Map<K, V>, Runnable> reporting = entries -> {
-            R result = edit.apply(entries);
+        Function<SetDraft<K, V>, Runnable> reporting = draft -> {
+            R result = edit.apply(draft);
             return () -> done.accept(result);
         };
         loop.execute(() -> {
@@ -105,7 +105,7 @@ final class WatchedSet<K, V> {
     /** An empty change. In its turn nobody else writes, so it reads the whole set; it also deletes leftover chunks. */
     private void takeTurn() {
         if (!busy) {
-            waiting.add(new Change<>(entries -> () -> {}, false, (error, message) -> {}));
+            waiting.add(new Change<>(draft -> () -> {}, false, (error, message) -> {}));
             next();
         }
     }
@@ -171,25 +171,28 @@ final class WatchedSet<K, V> {
                 refuse(
                         ErrorCode.THROTTLED,
                         "other brokers keep changing the " + kind.spec().noun() + "; try again");
+            } else if (reader.current().filter(Content::inChunks).isPresent()) {
+                read(StorageFormat.LARGE_TOPICS);
             } else {
-                reader.read(content -> content.ifPresentOrElse(this::findFormat, this::unavailable));
+                ClusterFormat.read(session, onLoop(format -> format.ifPresentOrElse(this::read, this::unavailable)));
             }
         }
 
-        private void findFormat(Content<K, V> before) {
-            if (!before.problem().isEmpty()) {
-                refuse(ErrorCode.INVALID_CONFIG, before.problem());
-            } else if (before.inChunks()) {
-                decide(before, StorageFormat.LARGE_TOPICS);
-            } else {
-                ClusterFormat.read(
-                        session,
-                        onLoop(format -> format.ifPresentOrElse(found -> decide(before, found), this::unavailable)));
-            }
+        private void read(int format) {
+            reader.read(content -> {
+                if (content.isEmpty()) {
+                    unavailable();
+                } else if (!content.get().problem().isEmpty()) {
+                    refuse(ErrorCode.INVALID_CONFIG, content.get().problem());
+                } else {
+                    // The format may have been raised since it was read.
+                    decide(content.get(), content.get().inChunks() ? StorageFormat.LARGE_TOPICS : format);
+                }
+            });
         }
 
         private void decide(Content<K, V> before, int format) {
-            Map<K, V> after = new LinkedHashMap<>(before.entries());
+            SetDraft<K, V> after = reader.newDraft();
             successes =
                     changes.stream().map(change -> change.edit().apply(after)).toList();
             SetWrite<K, V> write =

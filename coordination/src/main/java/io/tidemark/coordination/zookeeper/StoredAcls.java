@@ -12,7 +12,6 @@ import io.tidemark.model.Acl;
 import io.tidemark.model.Acl.Permission;
 import io.tidemark.wire.store.v1.StoredAcl;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -46,9 +45,16 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
 
     public StoredAcls {
-        readable = readable.stream()
-                .sorted(Comparator.comparing(Acl::isOnTransactionalId).thenComparing(Acl::isOnGroup))
-                .toList();
+        List<Acl> ordered = new ArrayList<>(readable.size());
+        List<Acl> onGroups = new ArrayList<>();
+        List<Acl> onIds = new ArrayList<>();
+        for (Acl acl : readable) {
+            List<Acl> others = acl.isOnGroup() ? onGroups : ordered;
+            (acl.isOnTransactionalId() ? onIds : others).add(acl);
+        }
+        ordered.addAll(onGroups);
+        ordered.addAll(onIds);
+        readable = List.copyOf(ordered);
         unreadable = List.copyOf(unreadable);
     }
 

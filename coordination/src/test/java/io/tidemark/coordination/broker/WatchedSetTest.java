@@ -312,6 +312,20 @@ final class WatchedSetTest {
     }
 
     @Test
+    void shouldRevokeAnEntryThatARepairHasLeftInTwoChunks() {
+        List<Acl> all = acls("t", 200);
+        one.alter(all, NONE);
+        String text = chunks().values().iterator().next();
+        ensemble.tree().create(0, ZkPaths.ACLS + "/a-1", text, ZkSession.CreateMode.PERSISTENT);
+        write(ZkPaths.ACLS, root().replace("}}", ",\"a-1\":" + text.length() + "}}"));
+        loops.runAll();
+
+        one.alter(NONE, all.subList(0, 1));
+
+        assertThat(two.known).isEqualTo(all.subList(1, 200));
+    }
+
+    @Test
     void shouldGoBackToARestoredBackup() {
         List<Acl> all = acls("t", 600);
         one.alter(all, NONE);
