@@ -16,9 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -27,15 +30,18 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -60,6 +66,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -320,6 +327,38 @@ final class KafkaSecurityIT {
         }
     }
 
+    /** The restart that follows reads them all again. */
+    @Test
+    @Order(Integer.MAX_VALUE - 3)
+    void shouldTakeMoreAclsAndUsersThanFitOneNode() throws Exception {
+        List<AclBinding> acls = IntStream.range(0, 6_000)
+                .mapToObj(n -> new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "many-" + n, PatternType.LITERAL),
+                        new AccessControlEntry("User:many", "*", AclOperation.READ, AclPermissionType.ALLOW)))
+                .toList();
+        ScramCredentialInfo info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+        List<KafkaFuture<Void>> responses = new ArrayList<>();
+
+        responses.add(admin.createAcls(acls.subList(20, acls.size())).all());
+        acls.subList(0, 20)
+                .forEach(acl -> responses.add(admin.createAcls(List.of(acl)).all()));
+        responses.add(admin.alterUserScramCredentials(IntStream.range(0, 1_001)
+                        .<UserScramCredentialAlteration>mapToObj(
+                                n -> new UserScramCredentialUpsertion("many-" + n, info, PASSWORD))
+                        .toList())
+                .all());
+        for (KafkaFuture<Void> response : responses) {
+            response.get();
+        }
+
+        assertThat(new HashSet<>(admin.describeAcls(AclBindingFilter.ANY)
+                                .values()
+                                .get())
+                        .containsAll(acls))
+                .isTrue();
+        connect(cluster.sasl("SCRAM-SHA-256", "many-1000", PASSWORD));
+    }
+
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void shouldIdentifyAClientByItsCertificateWithProtocolSsl() throws Exception {
@@ -355,6 +394,37 @@ final class KafkaSecurityIT {
                 .contains("storedKey")
                 .doesNotContain(secrets)
                 .doesNotContainPattern("[A-Za-z0-9+/]{43}");
+    }
+
+    /** The restart has flushed it. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void shouldHaveChangesAndRefusalsInTheAuditLog() throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".jsonl")).toList()) {
+                Files.readAllLines(file).forEach(line -> lines.add(line.replace('"', '\'')));
+            }
+        }
+
+        assertThat(lines)
+                .filteredOn(line -> line.contains("'action':'CreateTopic','resource':'topic:orders'"))
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .contains("'principal':'admin','host':'127.0.0.1','clientId':'adminclient-")
+                .contains("'api':'CreateTopics'", "'outcome':'done'");
+        for (String expected : List.of(
+                "'listener':'clients'.*'action':'CreateUser','resource':'user:app','outcome':'done'",
+                "'action':'AlterOffsets'.*'offsets':.'orders-0':0",
+                "'principal':'app'.*'resource':'topic:" + GuardedRequests.TOPIC + "','outcome':'denied'",
+                "'host':'127.0.0.1'.*'outcome':'unauthenticated'.*wrong password for user app")) {
+            assertThat(lines.stream().anyMatch(Pattern.compile(expected).asPredicate()))
+                    .as(expected)
+                    .isTrue();
+        }
+        assertThat(lines)
+                .filteredOn(line -> secrets.stream().anyMatch(line::contains))
+                .isEmpty();
     }
 
     private void assertActsAsApp(Map<String, Object> settings) throws Exception {
