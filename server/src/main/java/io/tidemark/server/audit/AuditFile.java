@@ -1,8 +1,7 @@
 package io.tidemark.server.audit;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.tidemark.core.config.AuditConfig;
 import java.io.IOException;
@@ -66,14 +65,14 @@ final class AuditFile {
 
     /** Returns whether that was all. */
     private boolean appendWhatFits() throws IOException {
-        try (FileChannel file = FileChannel.open(path(0), CREATE, READ, WRITE)) {
+        try (FileChannel file = FileChannel.open(path(0), CREATE, APPEND)) {
             long size = file.size();
-            if (size > 0 && !endsLine(file, size)) {
-                size += append(file, size, "\n");
+            if (size > 0 && !endsLine(size)) {
+                size += append(file, "\n");
             }
             String line = waiting.peek();
             while (line != null && (size == 0 || size + line.length() <= config.fileBytes())) {
-                size += append(file, size, line);
+                size += append(file, line);
                 waitingBytes.addAndGet(-waiting.remove().length());
                 line = waiting.peek();
             }
@@ -82,20 +81,22 @@ final class AuditFile {
         }
     }
 
-    private static boolean endsLine(FileChannel file, long size) throws IOException {
-        ByteBuffer last = ByteBuffer.allocate(1);
-        return file.read(last, size - 1) == 1 && last.get(0) == '\n';
+    private boolean endsLine(long size) throws IOException {
+        try (FileChannel file = FileChannel.open(path(0))) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            return file.read(last, size - 1) != 1 || last.get(0) == '\n';
+        }
     }
 
-    private static int append(FileChannel file, long size, String line) throws IOException {
+    private static int append(FileChannel file, String line) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII));
         try {
             while (bytes.hasRemaining()) {
-                file.write(bytes, size + bytes.position());
+                file.write(bytes);
             }
         } catch (IOException e) {
             // A full disk takes a part of the line.
-            file.truncate(size);
+            file.truncate(Math.max(0, file.size() - bytes.position()));
             throw e;
         }
         return bytes.limit();
