@@ -104,7 +104,7 @@ public record QuotaEntity(Part user, Part clientId, Part ip) {
         return ip.kind() == Part.Kind.NAMED ? ofIp(Part.address(ip.name())) : this;
     }
 
-    /** Such as {@code user=app client-id=(default)}. */
+    /** Such as {@code user=app client-id=(default)}. Different entities have different texts. */
     @Override
     public String toString() {
         return Stream.of(user.labelled("user"), clientId.labelled("client-id"), ip.labelled("ip"))

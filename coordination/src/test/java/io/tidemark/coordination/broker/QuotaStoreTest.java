@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class QuotaStoreTest {
@@ -50,6 +52,11 @@ final class QuotaStoreTest {
             assertThat(outcomes).hasSize(1);
             return outcomes.get(0);
         }
+    }
+
+    @BeforeEach
+    void setFormat() {
+        Formats.set(ensemble, 3);
     }
 
     @Test
@@ -100,6 +107,24 @@ final class QuotaStoreTest {
 
         assertThat(errors).hasSize(200).containsOnly(ErrorCode.NONE);
         assertThat(one.known).hasSize(200).isEqualTo(two.known);
+    }
+
+    @Test
+    void shouldHoldAQuotaForEachOfTenThousandUsersFromFormat3On() {
+        QuotaChange[] all = IntStream.range(0, 10_000)
+                .mapToObj(i -> new QuotaChange(
+                        user("CN=service-" + i + ",OU=payments,O=example"),
+                        Map.of(IN, 1e7, QuotaKey.CONSUMER_BYTE_RATE, 2e7, TIME, 50.0),
+                        Set.of()))
+                .toArray(QuotaChange[]::new);
+        Formats.set(ensemble, 2);
+        assertThat(one.alter(false, set(user("a"), IN, 1)).error()).isEqualTo(ErrorCode.NONE);
+        assertThat(one.alter(false, all).message()).contains("upgrade-format");
+
+        Formats.set(ensemble, 3);
+
+        assertThat(one.alter(false, all).error()).isEqualTo(ErrorCode.NONE);
+        assertThat(two.known).hasSize(10_001).endsWith(quota(user("a"), IN, 1));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.coordination.broker.QuotaStore;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.ClientQuota;
@@ -24,15 +23,15 @@ final class ClusterQuotas implements QuotaApi.Store {
     private volatile List<ClientQuota> quotas = List.of();
     private Consumer<List<ClientQuota>> enforcer = all -> {};
 
-    private ClusterQuotas(BrokerContext.ZooKeeper zooKeeper) {
-        store = new QuotaStore(zooKeeper.session(), zooKeeper.loop(), this::adopt);
+    private ClusterQuotas(BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper) {
+        store = new QuotaStore(zooKeeper.session(), runtime.loops().open("quota-store"), this::adopt);
     }
 
     /** Waits until the quotas are read, so that they hold from a broker's first request, and no tool sees an empty list. */
-    static ClusterQuotas watch(MeterRegistry registry, BrokerContext.ZooKeeper zooKeeper)
+    static ClusterQuotas watch(BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper)
             throws StartFailure, InterruptedException {
-        ClusterQuotas watched = new ClusterQuotas(zooKeeper);
-        UnreadableItems.register(registry, "quota", watched.store::unreadable);
+        ClusterQuotas watched = new ClusterQuotas(runtime, zooKeeper);
+        UnreadableItems.register(runtime.registry(), "quota", watched.store::unreadable);
         watched.store.start();
         if (!watched.read.await(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new StartFailure(

@@ -49,7 +49,7 @@ final class GrpcInbound implements Transport.Inbound {
                 host.metadata()::view,
                 () -> host.security().policy().acls().size(),
                 users::count);
-        quotas = ClusterQuotas.watch(host.runtime().registry(), host.zooKeeper().access());
+        quotas = ClusterQuotas.watch(host.runtime(), host.zooKeeper().access());
         leader = new LocalLeader(broker.replication().deletions()::delete);
         lags = new GroupLags(host, broker, outbound.connections());
     }
