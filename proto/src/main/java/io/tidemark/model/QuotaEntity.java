@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 
 /** Whom a quota is for: a user, a client id, both, or an IP address. */
 public record QuotaEntity(Part user, Part clientId, Part ip) {
+    /** The user of clients that have not authenticated, as in Kafka. */
+    public static final String ANONYMOUS = "ANONYMOUS";
+
     /** Users, then client ids, then addresses; in each part the default comes before the names. */
     public static final Comparator<QuotaEntity> ORDER = Comparator.comparing(QuotaEntity::ip, Part.ORDER)
             .thenComparing(entity -> !entity.user.isPresent())

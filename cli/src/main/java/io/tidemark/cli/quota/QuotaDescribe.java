@@ -31,7 +31,6 @@ import picocli.CommandLine.Option;
             "  tidemark quota describe --ip 192.0.2.7 -o json"
         })
 final class QuotaDescribe implements Callable<Integer> {
-    private static final String ANONYMOUS = "anonymous";
     private static final Listing<Row> LISTING = Listing.<Row>of(
                     Row::json, row -> row.key().key())
             .text("QUOTA", row -> row.key().key())
@@ -46,7 +45,10 @@ final class QuotaDescribe implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Option(names = "--user", paramLabel = "NAME", description = "the client's principal; default: " + ANONYMOUS)
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "the client's principal; default: " + QuotaEntity.ANONYMOUS)
     private @Nullable String user;
 
     @Option(names = "--client-id", paramLabel = "ID", description = "the client's id; default: one without an entry")
@@ -86,7 +88,9 @@ final class QuotaDescribe implements Callable<Integer> {
                         key,
                         table.ofClient(
                                 key,
-                                Objects.requireNonNullElse(user, ANONYMOUS),
+                                user == null
+                                        ? QuotaEntity.ANONYMOUS
+                                        : EntityOptions.user(user).name(),
                                 Objects.requireNonNullElse(clientId, ""))));
         Stream<Row> ofAddress =
                 address.stream().map(each -> new Row(QuotaKey.CONNECTION_CREATION_RATE, table.ofAddress(each)));

@@ -1,6 +1,7 @@
 package io.tidemark.server.quota;
 
 import io.tidemark.model.Principal;
+import io.tidemark.model.QuotaEntity;
 
 /**
  * Whose use is counted.
@@ -9,7 +10,7 @@ import io.tidemark.model.Principal;
  */
 public record ClientName(String user, String host, String clientId) {
     /** Kafka's name for a client that has not authenticated. */
-    static final String ANONYMOUS = "ANONYMOUS";
+    static final String ANONYMOUS = QuotaEntity.ANONYMOUS;
 
     /** Stands for the clients that a full table has no room for. */
     static final ClientName OTHERS = new ClientName("(others)", "", "");

@@ -259,6 +259,8 @@ final class OperatorCommandsIT extends CommandsIT {
                 .containsPattern("producer_byte_rate +10MiB/s +user=app\n")
                 .containsPattern("consumer_byte_rate +2kB/s +user=\\(default\\) client-id=batch\n")
                 .containsPattern("controller_mutation_rate +unlimited +-\n");
+        ok("quota set --user anonymous --client-id open request_percentage=9");
+        assertThat(ok("quota describe --client-id open")).containsPattern("9% +user=ANONYMOUS client-id=open\n");
         assertThat(ok("quota describe --ip 2001:db8:0::7")).containsPattern("connection_creation_rate +5/s");
         assertThat(run("quota set --user app --ip 192.0.2.7 request_percentage=1")
                         .code())
@@ -272,10 +274,15 @@ final class OperatorCommandsIT extends CommandsIT {
 
     @Test
     void shouldShowWhoUsesABrokerAndNameTheOneThatIsDown() {
-        Result top = run("client top --per-broker --sort in");
+        ok("topic create busy --replica-assignment 2");
 
-        assertThat(top.code()).as("%s", top).isZero();
-        assertThat(top.err()).contains("no figures from broker 3: it is not running");
+        patiently().untilAsserted(() -> {
+            write("busy", 0, 1);
+            Result top = run("client top --per-broker --sort in");
+            assertThat(top.code()).as("%s", top).isZero();
+            assertThat(top.out()).containsPattern("ANONYMOUS +127\\.0\\.0\\.1 +\\S+ +2 +[1-9]");
+            assertThat(top.err()).contains("no figures from broker 3: it is not running");
+        });
         assertThat(ok("client top --broker 2 --throttled -o json"))
                 .isEqualTo("{\"clients\":[],\"brokers\":[{\"id\":2,\"omittedClients\":0}],\"missingBrokers\":[]}\n");
     }
