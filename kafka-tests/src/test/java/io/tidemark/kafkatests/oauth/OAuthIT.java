@@ -13,6 +13,8 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -219,12 +221,14 @@ final class OAuthIT {
     }
 
     @Test
-    void shouldEndThePlainApisStreamsWhenTheirTokenExpires() throws Exception {
+    void shouldEndStreamsWhenTheirTokenExpires() throws Exception {
         PlainServiceGrpc.PlainServiceStub stub = PlainServiceGrpc.newStub(withoutCertificate)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(bearer(issuer.token("app", 1))));
         CompletableFuture<Status> published = new CompletableFuture<>();
         CompletableFuture<Status> subscribed = new CompletableFuture<>();
+        CompletableFuture<Status> watched = new CompletableFuture<>();
 
+        HealthGrpc.newStub(stub.getChannel()).watch(HealthCheckRequest.getDefaultInstance(), ending(watched));
         stub.publishStream(ending(published))
                 .onNext(PublishRequest.newBuilder().setTopic(TOPIC).build());
         stub.subscribe(ending(subscribed))
@@ -235,7 +239,7 @@ final class OAuthIT {
                                 .setFrom(StartAt.newBuilder().setEdge(StartAt.Edge.EDGE_EARLIEST)))
                         .build());
 
-        for (CompletableFuture<Status> end : List.of(published, subscribed)) {
+        for (CompletableFuture<Status> end : List.of(published, subscribed, watched)) {
             Status status = end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             assertThat(status.getDescription())
                     .isEqualTo("the token of this call has expired; call again with a new one");
