@@ -249,7 +249,19 @@ public enum SafetyRule {
     LOAD_RESUMES_MARKERS("T6", "markers not sent after a load"),
 
     /** Offsets in a transaction take effect with its commit. Without it the input of an aborted transaction is never processed. */
-    OFFSETS_PENDING_UNTIL_MARKER("T7", "offsets of an open transaction take effect");
+    OFFSETS_PENDING_UNTIL_MARKER("T7", "offsets of an open transaction take effect"),
+
+    /** A follower serves consumers below its high watermark. Without it they get records that a failover removes. */
+    FOLLOWER_SERVES_COMMITTED("F1", "follower serves up to its log end"),
+
+    /** A follower serves READ_COMMITTED below its last stable offset. Without it a record is read that is aborted later. */
+    FOLLOWER_SERVES_STABLE("F1", "follower serves open transactions"),
+
+    /**
+     * Only a leader says that an offset is out of range. Without it a follower says so for an offset below its own log start or above its
+     * own high watermark, and the consumer resets a position that the leader would serve.
+     */
+    ONLY_LEADER_REJECTS_OFFSET("F2", "follower calls a valid offset out of range");
 
     private final String rule;
     private final String fault;
@@ -265,7 +277,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1 and F2). */
     public String rule() {
         return rule;
     }

@@ -26,6 +26,7 @@ import io.tidemark.replication.follower.FetcherPool;
 import io.tidemark.replication.follower.FollowerFlush;
 import io.tidemark.replication.follower.ReplicationLagMetrics;
 import io.tidemark.replication.internal.DiskIo;
+import io.tidemark.replication.internal.FollowerReaders;
 import io.tidemark.replication.internal.IoThreads;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
@@ -141,10 +142,10 @@ public final class ReplicationAssembly {
         FetchWaits waits = waits(world, settings.fetch(), throttle);
         Purgatory<TopicPartition, DelayedOperation> waitingProduces = purgatory(world, "produce");
         Purgatory<TopicPartition, DelayedOperation> waitingDeletions = purgatory(world, "delete-records");
-        watches = new PartitionWatches(table::find, purgatory(world, "session-fetch"), world.clock());
+        watches = new PartitionWatches(table::find, purgatory(world, "session-fetch"), world.clock(), waits.sessions());
         // Signals and proposals need each other; a proposal comes only once a partition leads, long after this.
         LateProposals late = new LateProposals();
-        Signals signals = new PurgatorySignals(
+        PurgatorySignals signals = new PurgatorySignals(
                 waits, waitingProduces, waitingDeletions, late::send, world.passEnds(), watches::changed);
         proposals = new IsrProposals(self.controller(), table, signals, world.scheduler(), world.clock());
         late.target = proposals;
@@ -160,7 +161,9 @@ public final class ReplicationAssembly {
         boolean isForced = settings.replica().countsForcedEnds();
         FollowerFlush flush = isForced ? new ForcedEnds(data.flushers(), table, signals).listen() : FollowerFlush.NONE;
         fetchers = new FetcherPool(
-                settings.fetcher(), environment(self, world, flush), data.logs().directories());
+                settings.fetcher(),
+                environment(self, world, flush, readers(world, settings, signals)),
+                data.logs().directories());
         replicas = new ReplicaManager(
                 new ReplicaManager.LocalBroker(self.brokerId(), self.brokerEpoch()),
                 settings.replica(),
@@ -232,7 +235,20 @@ public final class ReplicationAssembly {
                 world.stripes());
     }
 
-    private FetcherEnvironment environment(Self self, World world, FollowerFlush flush) {
+    private static @Nullable FollowerReaders readers(World world, Settings settings, PurgatorySignals signals) {
+        FetchSettings fetch = settings.fetch();
+        return fetch.followerReads() && !fetch.rack().isEmpty()
+                ? new FollowerReaders(
+                        fetch.rack(),
+                        settings.fetcher().maxWait(),
+                        world.clock(),
+                        world.scheduler(),
+                        signals::wakeConsumers)
+                : null;
+    }
+
+    private FetcherEnvironment environment(
+            Self self, World world, FollowerFlush flush, @Nullable FollowerReaders readers) {
         return new FetcherEnvironment(
                 self.leaders(),
                 world.loops(),
@@ -243,7 +259,8 @@ public final class ReplicationAssembly {
                 world.storageFailures(),
                 throttle,
                 disks,
-                new ReplicationLagMetrics(world.registry(), world.clock()));
+                new ReplicationLagMetrics(world.registry(), world.clock()),
+                readers);
     }
 
     public ReplicaManager replicas() {

@@ -22,6 +22,9 @@ public interface Signals {
      */
     void followersMoved(TopicPartition partition);
 
+    /** A consumer is sent to that follower, which must learn the high watermark before the consumer arrives. */
+    default void redirected(TopicPartition partition, int followerId) {}
+
     /** These are the registered brokers, as the controller last said. */
     default void brokersAre(List<Follower> registered) {}
 

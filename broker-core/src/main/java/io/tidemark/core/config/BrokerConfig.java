@@ -141,6 +141,11 @@ public final class BrokerConfig {
         return config.value(BrokerKeys.BROKER_RACK);
     }
 
+    /** Whether consumers may read from followers in their rack ({@code replica.selector.class}). */
+    public boolean followerReads() {
+        return config.value(RackKeys.FOLLOWER_READS);
+    }
+
     /** TLS and ACLs. */
     public SecurityConfig security() {
         return SecurityKeys.read(config);

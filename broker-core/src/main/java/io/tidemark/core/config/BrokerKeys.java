@@ -14,7 +14,7 @@ final class BrokerKeys {
             ConfigKey.integer("broker.id", 0, Integer.MAX_VALUE).doc("This broker's id, unique in the cluster.");
     static final ConfigKey<String> BROKER_RACK = ConfigKey.string("broker.rack")
             .withDefault("")
-            .doc("Failure domain; replicas of a partition are spread over racks.");
+            .doc("Failure domain; replicas of a partition are spread over racks, and consumers read in their own.");
     static final ConfigKey<List<String>> LOG_DIRS =
             ConfigKey.list("log.dirs").doc("Directories that hold the logs, separated by commas.");
 
@@ -294,6 +294,7 @@ final class BrokerKeys {
                     REPLICA_FETCH_MIN_BYTES,
                     REPLICA_FETCH_BACKOFF,
                     REPLICA_TRUNCATION,
+                    RackKeys.FOLLOWER_READS,
                     HIGH_WATERMARK_CHECKPOINT_INTERVAL,
                     LOG_INDEX_SIZE_MAX_BYTES,
                     LOG_CLEANER_THREADS,

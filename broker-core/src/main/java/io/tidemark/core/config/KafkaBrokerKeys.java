@@ -120,7 +120,6 @@ final class KafkaBrokerKeys {
                 port host.name advertised.port advertised.host.name""");
         ignored("broker.id is always required", "broker.id.generation.enable reserved.broker.max.id");
         ignored("there is no threshold for preferred leader elections", "leader.imbalance.per.broker.percentage");
-        ignored("consumers fetch from leaders", "replica.selector.class");
         ignored("segment files grow as they are written", "log.preallocate");
         ignored("commits always wait for all in-sync replicas", "offsets.commit.required.acks");
         ignored("batches are stored as they were produced", """

@@ -117,7 +117,7 @@ public interface Log {
     /** Estimates the bytes between {@code offset} and the log end without disk I/O, to detect cold reads. */
     long bytesBehindEnd(long offset);
 
-    /** As {@link #positionOf} without disk I/O, which works only for the last batches that a leader appended; otherwise -1. */
+    /** As {@link #positionOf} without disk I/O, which works only for the last batches that were appended; otherwise -1. */
     default long recentPositionOf(long offset) {
         return -1;
     }

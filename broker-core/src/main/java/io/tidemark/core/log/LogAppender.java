@@ -101,7 +101,7 @@ final class LogAppender {
             batch.assign(nextOffset, leaderEpoch);
             nextOffset = batch.nextOffset();
         }
-        write(batches, view, true);
+        write(batches, view);
         return new Appended(end.offset(), nextOffset - 1, state.view().end());
     }
 
@@ -139,7 +139,7 @@ final class LogAppender {
         }
         vouchForGaps(view, endOffset);
         long firstOffset = first.baseOffset();
-        write(batches, view, false);
+        write(batches, view);
         LogEnd end = state.view().end();
         return new Appended(firstOffset, end.offset() - 1, end);
     }
@@ -185,7 +185,7 @@ final class LogAppender {
     }
 
     /** Writes runs of batches that fit one segment with one append each; rolls between them. */
-    private void write(ByteBuffer batches, RecordBatches view, boolean isLeader) throws IOException {
+    private void write(ByteBuffer batches, RecordBatches view) throws IOException {
         LogView before = state.view();
         LogConfig config = state.config();
         Segments segments = before.segments();
@@ -205,7 +205,7 @@ final class LogAppender {
             }
             firstTimestampMs = firstTimestampMs < 0 ? batch.ageTimestampMs() : firstTimestampMs;
             brake.onBatch();
-            recent = isLeader ? recent.with(batch, segments.active().sizeBytes() + at - runStart) : RecentBatches.NONE;
+            recent = recent.with(batch, segments.active().sizeBytes() + at - runStart);
             epochs = epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             nextOffset = batch.nextOffset();
             lastEpoch = batch.partitionLeaderEpoch();

@@ -11,10 +11,10 @@ import io.tidemark.core.log.segment.Segments;
  * @param end bounds every read
  * @param startOffset first offset that may be read
  * @param epochs history up to {@code end}
- * @param recent of a leader's appends since the last other change
+ * @param recent of the appends since the last other change
  */
 record LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHistory epochs, RecentBatches recent) {
-    /** After any change but a leader's append: it may have moved or replaced the recent batches. */
+    /** After any change but an append: it may have moved or replaced the recent batches. */
     LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHistory epochs) {
         this(segments, end, startOffset, epochs, RecentBatches.NONE);
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Where the last batches of a leader's active segment begin and end, so that a read near the end needs no index and reads exactly what
+ * Where the last batches of the active segment begin and end, so that a read near the end needs no index and reads exactly what
  * it returns. Batch {@code i} lies between boundaries {@code i} and {@code i + 1}; the last boundary is the end of the log.
  *
  * <p>Immutable for readers: a successor shares the arrays, but writes only behind this one's last boundary.
@@ -31,7 +31,8 @@ final class RecentBatches {
 
     /** These and the next batch, which begins at {@code position} of the active segment. Call it at most once on each instance. */
     RecentBatches with(RecordBatch batch, int position) {
-        boolean follows = count > 0 && positions[count - 1] == position;
+        // A follower may copy a log with gaps between its offsets.
+        boolean follows = count > 0 && positions[count - 1] == position && offsets[count - 1] == batch.baseOffset();
         RecentBatches before = follows ? this : NONE.withBoundary(batch.baseOffset(), position);
         return before.withBoundary(batch.nextOffset(), position + batch.sizeBytes());
     }

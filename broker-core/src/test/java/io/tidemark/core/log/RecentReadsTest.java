@@ -91,6 +91,19 @@ final class RecentReadsTest {
         assertThat(outline(read(3, 1 << 20, ReadRequest.TO_END, Minimum.NONE))).containsExactly("1-3@0");
     }
 
+    @Test
+    void shouldKnowTheBatchesThatAFollowerCopiedSinceTheLastGap() {
+        log.becomeFollower(1);
+        for (long offset : new long[] {0, 5, 6}) {
+            LogRig.copy(log, 1, Batches.at(offset, 1, Batches.ofSize(BATCH_BYTES)));
+        }
+
+        assertThat(log.recentPositionOf(6)).isEqualTo(2 * BATCH_BYTES);
+        assertThat(log.recentPositionOf(5)).isEqualTo(BATCH_BYTES);
+        assertThat(log.recentPositionOf(3)).isEqualTo(-1);
+        assertThat(outline(read(3, 1 << 20, 6, Minimum.NONE))).containsExactly("5-5@1");
+    }
+
     /** In the base offset and the magic byte. */
     @ParameterizedTest
     @ValueSource(ints = {7, 16})

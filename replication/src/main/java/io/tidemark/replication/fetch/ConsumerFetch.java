@@ -91,6 +91,8 @@ public final class ConsumerFetch {
      * @param currentLeaderEpoch that the client knows, or -1
      * @param lastFetchedEpoch epoch of the client's last record, or -1
      * @param topicId null to go by name alone
+     * @param rack the consumer's, or empty. A follower serves only its own rack (KIP-392)
+     * @param mayRedirect whether a leader may name a follower in that rack instead of returning batches
      */
     public record Entry(
             TopicPartition partition,
@@ -98,7 +100,20 @@ public final class ConsumerFetch {
             long fetchOffset,
             int lastFetchedEpoch,
             int maxBytes,
-            @Nullable TopicId topicId) {
+            @Nullable TopicId topicId,
+            String rack,
+            boolean mayRedirect) {
+        /** Of a consumer without a rack. */
+        public Entry(
+                TopicPartition partition,
+                int currentLeaderEpoch,
+                long fetchOffset,
+                int lastFetchedEpoch,
+                int maxBytes,
+                @Nullable TopicId topicId) {
+            this(partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes, topicId, "", false);
+        }
+
         /** By name alone. */
         public Entry(
                 TopicPartition partition,
@@ -110,16 +125,40 @@ public final class ConsumerFetch {
         }
 
         public Entry withMaxBytes(int newMaxBytes) {
-            return new Entry(partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, newMaxBytes, topicId);
+            return new Entry(
+                    partition,
+                    currentLeaderEpoch,
+                    fetchOffset,
+                    lastFetchedEpoch,
+                    newMaxBytes,
+                    topicId,
+                    rack,
+                    mayRedirect);
+        }
+
+        /** The same of a consumer in that rack; unchanged if the rack is empty. */
+        public Entry inRack(String newRack, boolean newMayRedirect) {
+            return newRack.isEmpty()
+                    ? this
+                    : new Entry(
+                            partition,
+                            currentLeaderEpoch,
+                            fetchOffset,
+                            lastFetchedEpoch,
+                            maxBytes,
+                            topicId,
+                            newRack,
+                            newMayRedirect);
         }
     }
 
     /**
      * @param batches whole batches below the high watermark
      * @param diverging set when the log was truncated below what the client has read
-     * @param leader better known leader, or -1
+     * @param leader better known leader, or -1. Also set by a follower that serves the read
      * @param aborted the aborted transactions that overlap {@code batches}, by first offset; only for a Kafka client with READ_COMMITTED
      * @param rangeBytes the size of the lease's file range that {@code batches} stands for; 0 if the batches are in that buffer
+     * @param preferredReplica the follower to read from instead, or -1; there are no batches then
      */
     public record Result(
             TopicPartition partition,
@@ -133,7 +172,38 @@ public final class ConsumerFetch {
             int leaderEpoch,
             long lastStableOffset,
             List<AbortedTxn> aborted,
-            int rangeBytes) {
+            int rangeBytes,
+            int preferredReplica) {
+        /** Without a preferred replica. */
+        public Result(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable EpochEnd diverging,
+                int leader,
+                int leaderEpoch,
+                long lastStableOffset,
+                List<AbortedTxn> aborted,
+                int rangeBytes) {
+            this(
+                    partition,
+                    error,
+                    message,
+                    highWatermark,
+                    logStartOffset,
+                    batches,
+                    diverging,
+                    leader,
+                    leaderEpoch,
+                    lastStableOffset,
+                    aborted,
+                    rangeBytes,
+                    -1);
+        }
+
         /** With the batches in memory. */
         public Result(
                 TopicPartition partition,

@@ -42,18 +42,15 @@ final class ConsumerFetches {
 
     private final LocalReplicas replicas;
     private final Purgatory<TopicPartition, DelayedOperation> waiting;
+    private final FetchSessions followers;
     private final Randomness randomness;
     private final DiskIo io;
     private final int responseMaxBytes;
 
-    ConsumerFetches(
-            LocalReplicas replicas,
-            Purgatory<TopicPartition, DelayedOperation> waiting,
-            Randomness randomness,
-            DiskIo io,
-            int responseMaxBytes) {
+    ConsumerFetches(LocalReplicas replicas, FetchWaits waits, Randomness randomness, DiskIo io, int responseMaxBytes) {
         this.replicas = replicas;
-        this.waiting = waiting;
+        this.waiting = waits.consumers();
+        this.followers = waits.sessions();
         this.randomness = randomness;
         this.io = io;
         this.responseMaxBytes = responseMaxBytes;
@@ -207,10 +204,41 @@ final class ConsumerFetches {
                 pass.mustRespond = true;
                 pass.results[at] = refused(entry, ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH, -1, -1, -1);
             } else {
-                pass.results[at] = read(pass, entry, partition.get());
+                ConsumerFetch.Result redirect = redirect(pass, entry, partition.get());
+                pass.results[at] = redirect != null ? redirect : read(pass, entry, partition.get());
             }
         }
         return pass;
+    }
+
+    /** Null unless the position is valid and a follower is to serve it. The response must not wait (KAFKA-13767). */
+    private ConsumerFetch.@Nullable Result redirect(Pass pass, ConsumerFetch.Entry entry, Partition partition) {
+        int follower = followers.preferredReplica(partition, entry);
+        if (follower < 0) {
+            return null;
+        }
+        // With READ_UNCOMMITTED no offset up to the high watermark needs the disk.
+        ConsumerReads.Request validation = ConsumerReads.Request.of(pass.reads.reader());
+        if (!(partition.consumerReads().read(validation, entry, ConsumerReads.SKIP_READ, Minimum.NONE)
+                instanceof ConsumerRead.Data valid)) {
+            return null;
+        }
+        pass.mustRespond = true;
+        replicas.signals().redirected(entry.partition(), follower);
+        return new ConsumerFetch.Result(
+                entry.partition(),
+                ErrorCode.NONE,
+                "",
+                valid.highWatermark(),
+                valid.logStartOffset(),
+                valid.batches(),
+                null,
+                -1,
+                -1,
+                valid.lastStableOffset(),
+                List.of(),
+                0,
+                follower);
     }
 
     private ConsumerFetch.Result read(Pass pass, ConsumerFetch.Entry entry, Partition partition) {
@@ -300,12 +328,14 @@ final class ConsumerFetches {
         if (pass.mustWait()) {
             pass.waits.add(new DelayedFetch.Wait(
                     partition::view,
+                    now -> partition.consumerReads().serves(now, entry),
                     partition.log()::startOffset,
                     data.leaderEpoch(),
                     before.truncations(),
                     entry.fetchOffset(),
                     data.fetchPosition()));
         }
+        boolean isFollower = before.role() == PartitionView.Role.FOLLOWER;
         return new ConsumerFetch.Result(
                 entry.partition(),
                 ErrorCode.NONE,
@@ -314,8 +344,8 @@ final class ConsumerFetches {
                 data.logStartOffset(),
                 data.batches(),
                 null,
-                -1,
-                -1,
+                isFollower ? before.leader() : -1,
+                isFollower ? before.leaderEpoch() : -1,
                 data.lastStableOffset(),
                 data.aborted(),
                 pass.reads.lease().ranges().sizeOf(data.batches()));

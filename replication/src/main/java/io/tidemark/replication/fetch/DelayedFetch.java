@@ -8,6 +8,7 @@ import io.tidemark.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -24,12 +25,14 @@ final class DelayedFetch extends DelayedOperation {
      * Where one entry stands.
      *
      * @param view the partition's; one volatile read
+     * @param serves whether the replica with that view serves this consumer
      * @param logStartOffset the log's; one volatile read
      * @param leaderEpoch of the read that found too little
      * @param truncations of the log before that read
      */
     record Wait(
             Supplier<PartitionView> view,
+            Predicate<PartitionView> serves,
             LongSupplier logStartOffset,
             int leaderEpoch,
             long truncations,
@@ -37,7 +40,8 @@ final class DelayedFetch extends DelayedOperation {
             long fetchPosition) {
         /** Whether the positions may no longer be valid, so that the fetch must read again. */
         private boolean isOver(PartitionView now) {
-            return !now.servesConsumersIn(leaderEpoch)
+            return !serves.test(now)
+                    || now.leaderEpoch() != leaderEpoch
                     || now.truncations() != truncations
                     || logStartOffset.getAsLong() > fetchOffset;
         }

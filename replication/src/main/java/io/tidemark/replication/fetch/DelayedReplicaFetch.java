@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * A follower's fetch that waits, on its session's key alone, until the leader's logs have grown enough beyond it or
- * something ended. A moved high watermark does not end the wait: it rides on the next answer.
+ * something ended. A moved high watermark ends the wait only if consumers read the follower; otherwise it rides on
+ * the next answer.
  */
 final class DelayedReplicaFetch extends DelayedOperation {
     private final FetchSession session;

@@ -12,6 +12,7 @@ import io.tidemark.model.TopicPartition;
  * @param maxBytes the size limit, which only the first batch may exceed; or {@link #NO_RECORDS}
  * @param flushedOffset the follower's log is on disk below this offset. A change of this field alone does not make the
  *     follower resend the entry
+ * @param hasReaders consumers read the follower, so a new high watermark ends its fetch's wait. Resent like {@code flushedOffset}
  */
 public record FetchEntry(
         TopicId topicId,
@@ -21,9 +22,32 @@ public record FetchEntry(
         int lastFetchedEpoch,
         long followerLogStart,
         int maxBytes,
-        long flushedOffset) {
+        long flushedOffset,
+        boolean hasReaders) {
     /** The limit of a follower whose disk is nearly full. */
     public static final int NO_RECORDS = 0;
+
+    /** An entry of a follower without readers. */
+    public FetchEntry(
+            TopicId topicId,
+            TopicPartition partition,
+            int currentLeaderEpoch,
+            long fetchOffset,
+            int lastFetchedEpoch,
+            long followerLogStart,
+            int maxBytes,
+            long flushedOffset) {
+        this(
+                topicId,
+                partition,
+                currentLeaderEpoch,
+                fetchOffset,
+                lastFetchedEpoch,
+                followerLogStart,
+                maxBytes,
+                flushedOffset,
+                false);
+    }
 
     /** An entry that reports nothing as flushed. */
     public FetchEntry(
@@ -48,7 +72,21 @@ public record FetchEntry(
                         lastFetchedEpoch,
                         followerLogStart,
                         maxBytes,
-                        offset);
+                        offset,
+                        hasReaders);
+    }
+
+    public FetchEntry withReaders() {
+        return new FetchEntry(
+                topicId,
+                partition,
+                currentLeaderEpoch,
+                fetchOffset,
+                lastFetchedEpoch,
+                followerLogStart,
+                maxBytes,
+                flushedOffset,
+                true);
     }
 
     /**

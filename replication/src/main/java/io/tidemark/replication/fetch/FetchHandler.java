@@ -35,14 +35,14 @@ public final class FetchHandler {
             Randomness randomness,
             DiskIo io,
             FetchSettings settings) {
-        this.consumers = new ConsumerFetches(replicas, waits.consumers(), randomness, io, settings.responseMaxBytes());
+        this.consumers = new ConsumerFetches(replicas, waits, randomness, io, settings.responseMaxBytes());
         this.followers = new ReplicaFetches(replicas, waits, clock, io, settings);
     }
 
     /**
      * A consumer's fetch: whole batches below the high watermark. Waits until the sum over all entries of high watermark
-     * position - fetch position reaches {@code minBytes}, at most {@code maxWaitMs}; an error or a
-     * divergence is answered at once. An offset between a new leader's high watermark and its log end waits like one at
+     * position - fetch position reaches {@code minBytes}, at most {@code maxWaitMs}; an error, a
+     * divergence or a preferred replica is answered at once. An offset between a new leader's high watermark and its log end waits like one at
      * the end (I16).
      *
      * <p>The first entry with data, counted from a random one, gives at least one whole batch; the others keep to the
@@ -61,7 +61,7 @@ public final class FetchHandler {
      * with something to say: data, a high watermark or log start that was not told yet, a divergence, an error.
      *
      * <p>Waits, in its session alone, until the sum over the partitions of log end position - fetch position reaches {@code
-     * minBytes}, at most {@code maxWaitMs}. A high watermark that moves does not end the wait.
+     * minBytes}, at most {@code maxWaitMs}. A high watermark that moves ends the wait only for an entry that has readers.
      *
      * @param answer given the answer; FETCH_SESSION_ID_NOT_FOUND also when the session ends while this waits
      * @return for a connection that is gone: ends the session if the fetch waits; {@code answer} is then not called

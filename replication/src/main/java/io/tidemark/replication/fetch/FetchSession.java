@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class FetchSession {
     private final long id;
     private final Follower follower;
+    private final String readerRack;
     private final Map<TopicPartition, Tracked> tracked = new LinkedHashMap<>();
 
     /** Oldest mark first, so that partitions that did not fit into one response lead the next (KAFKA-2063). */
@@ -58,6 +59,11 @@ final class FetchSession {
             return entry;
         }
 
+        /** Whether consumers of the follower wait for a high watermark that it has not been sent. */
+        private boolean keepsReadersWaiting() {
+            return entry.hasReaders() && partition != null && partition.view().highWatermark() > toldHighWatermark;
+        }
+
         private long availableBytes() {
             if (partition == null || throttled || fetchPosition == Long.MAX_VALUE) {
                 return 0;
@@ -67,7 +73,8 @@ final class FetchSession {
     }
 
     /** Creates a session whose first request, of epoch 0, is in progress. */
-    FetchSession(long id, Follower follower) {
+    FetchSession(long id, Follower follower, String readerRack) {
+        this.readerRack = readerRack;
         this.id = id;
         this.follower = follower;
     }
@@ -78,6 +85,22 @@ final class FetchSession {
 
     Follower follower() {
         return follower;
+    }
+
+    /** The rack whose consumers the follower serves, or empty. */
+    String readerRack() {
+        return readerRack;
+    }
+
+    /** Whether the follower copies the partition in that epoch, and its last accepted fetch has the offset within its log. */
+    synchronized boolean hasOffset(TopicPartition partition, int leaderEpoch, long offset) {
+        Tracked at = tracked.get(partition);
+        return at != null
+                && at.partition != null
+                && at.entry.currentLeaderEpoch() == leaderEpoch
+                && at.entry.wantsRecords()
+                && at.entry.followerLogStart() <= offset
+                && offset <= at.entry.fetchOffset();
     }
 
     /**
@@ -199,6 +222,12 @@ final class FetchSession {
             marked.add(partition);
         }
         return busy;
+    }
+
+    /** As {@link #mark}, for a new high watermark: only a follower with readers needs a wake-up for that (KAFKA-9731). */
+    synchronized boolean markCommitted(TopicPartition partition) {
+        Tracked at = tracked.get(partition);
+        return mark(partition) && at != null && at.entry.hasReaders();
     }
 
     /** As {@link #mark}, and the request must not wait any longer. */
@@ -339,7 +368,7 @@ final class FetchSession {
 
     /**
      * Whether the waiting request should complete: the marked partitions have {@code minBytes} available in total, a
-     * mark is urgent, or the session is closed. Reads only volatile fields.
+     * mark is urgent, readers wait for a high watermark, or the session is closed. Reads only volatile fields.
      */
     synchronized boolean isReady(int minBytes) {
         if (closed || urgent) {
@@ -349,7 +378,7 @@ final class FetchSession {
         for (TopicPartition partition : marked) {
             Tracked at = tracked.get(partition);
             availableBytes += at == null ? 0 : at.availableBytes();
-            if (availableBytes >= minBytes) {
+            if (availableBytes >= minBytes || (at != null && at.keepsReadersWaiting())) {
                 return true;
             }
         }

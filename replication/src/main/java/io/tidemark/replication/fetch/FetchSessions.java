@@ -1,8 +1,11 @@
 package io.tidemark.replication.fetch;
 
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Follower;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +75,36 @@ public final class FetchSessions {
         registered = now;
     }
 
+    /**
+     * The follower to which this leader sends the entry's consumer, or -1: one that serves the consumer's rack, is in sync (KAFKA-14372)
+     * and has the offset. Followers name that rack in their fetches, so a broker that cannot serve consumers is never chosen.
+     */
+    public int preferredReplica(Partition leader, ConsumerFetch.Entry entry) {
+        if (!entry.mayRedirect()
+                || !settings.followerReads()
+                || entry.rack().isEmpty()
+                || entry.rack().equals(settings.rack())) {
+            return -1;
+        }
+        PartitionView view = leader.view();
+        PartitionState state = leader.state().orElse(null);
+        if (state == null || !view.servesConsumers() || entry.fetchOffset() > view.highWatermark()) {
+            return -1;
+        }
+        List<Integer> able = new ArrayList<>();
+        for (FetchSession session : holding(entry.partition())) {
+            int id = session.follower().brokerId();
+            if (session.readerRack().equals(entry.rack())
+                    && state.inIsr(id)
+                    && session.hasOffset(entry.partition(), view.leaderEpoch(), entry.fetchOffset())) {
+                able.add(id);
+            }
+        }
+        able.sort(null);
+        // All consumers of a partition share one follower's page cache, and partitions are spread over the followers.
+        return able.isEmpty() ? -1 : able.get(entry.partition().partition() % able.size());
+    }
+
     /** Finds or opens the session and takes over what the request changes in it. */
     Admission admit(ReplicaFetch.Request request) {
         return request.sessionId() == 0 ? open(request) : resume(request);
@@ -104,7 +137,7 @@ public final class FetchSessions {
             all.stream().filter(each -> !ended.contains(each)).findFirst().ifPresent(ended::add);
         }
         ended.forEach(this::end);
-        FetchSession session = new FetchSession(newId(), follower);
+        FetchSession session = new FetchSession(newId(), follower, request.readerRack());
         sessions.put(session.id(), new Open(session, new AtomicLong(requests.incrementAndGet())));
         update(session, request);
         return new Admission(session, ErrorCode.NONE, ended);

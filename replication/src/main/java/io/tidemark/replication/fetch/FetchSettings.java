@@ -10,8 +10,16 @@ import java.time.Duration;
  * @param maxSessionsPerFollower of one broker: at least its {@code num.replica.fetchers}
  * @param roundInterval how often a session's unchanged partitions are told that their follower still fetches; well below
  *     {@code replica.lag.time.max.ms}
+ * @param rack this broker's, or empty
+ * @param followerReads whether consumers may read from followers in their rack ({@code replica.selector.class})
  */
-public record FetchSettings(int responseMaxBytes, int maxSessions, int maxSessionsPerFollower, Duration roundInterval) {
+public record FetchSettings(
+        int responseMaxBytes,
+        int maxSessions,
+        int maxSessionsPerFollower,
+        Duration roundInterval,
+        String rack,
+        boolean followerReads) {
     /** Fits the defaults of the other settings. */
     public static final FetchSettings DEFAULTS = new FetchSettings(50 << 20, 8_000, 32, Duration.ofSeconds(1));
 
@@ -27,9 +35,19 @@ public record FetchSettings(int responseMaxBytes, int maxSessions, int maxSessio
         }
     }
 
+    /** Of a broker without a rack. */
+    public FetchSettings(int responseMaxBytes, int maxSessions, int maxSessionsPerFollower, Duration roundInterval) {
+        this(responseMaxBytes, maxSessions, maxSessionsPerFollower, roundInterval, "", true);
+    }
+
+    public FetchSettings withRack(String newRack, boolean newFollowerReads) {
+        return new FetchSettings(
+                responseMaxBytes, maxSessions, maxSessionsPerFollower, roundInterval, newRack, newFollowerReads);
+    }
+
     /** These, with rounds as seldom as {@code replica.lag.time.max.ms} allows: each costs a look at every unchanged partition. */
     public FetchSettings withRoundsFor(Duration replicaLagTimeMax) {
         Duration interval = replicaLagTimeMax.dividedBy(ROUNDS_IN_LAG_TIME);
-        return new FetchSettings(responseMaxBytes, maxSessions, maxSessionsPerFollower, interval);
+        return new FetchSettings(responseMaxBytes, maxSessions, maxSessionsPerFollower, interval, rack, followerReads);
     }
 }

@@ -67,12 +67,14 @@ public final class PurgatorySignals implements Signals {
         }
     }
 
-    /** Followers are not woken: the session only remembers that there is something to tell. */
+    /** Followers without readers are not woken: the session only remembers that there is something to tell. */
     @Override
     public void advanced(TopicPartition partition, Advance advance) {
         if (advance.committed()) {
             for (FetchSession session : fetches.sessions().holding(partition)) {
-                session.mark(partition);
+                if (session.markCommitted(partition)) {
+                    wake(session);
+                }
             }
             produces.signal(partition);
             wakeConsumers(partition);
@@ -80,6 +82,15 @@ public final class PurgatorySignals implements Signals {
         IsrProposal proposal = advance.proposal();
         if (proposal != null) {
             proposals.accept(proposal);
+        }
+    }
+
+    @Override
+    public void redirected(TopicPartition partition, int followerId) {
+        for (FetchSession session : fetches.sessions().holding(partition)) {
+            if (session.follower().brokerId() == followerId && session.markUrgent(partition)) {
+                wake(session);
+            }
         }
     }
 
@@ -125,7 +136,8 @@ public final class PurgatorySignals implements Signals {
         }
     }
 
-    private void wakeConsumers(TopicPartition partition) {
+    /** Consumers may get another result from the partition now. */
+    public void wakeConsumers(TopicPartition partition) {
         fetches.consumers().signal(partition);
         consumerSessions.accept(partition);
     }

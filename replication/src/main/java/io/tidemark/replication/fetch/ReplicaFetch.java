@@ -20,6 +20,7 @@ public final class ReplicaFetch {
      * @param changed partitions that are new, or whose entry differs from what the session has
      * @param forgotten partitions to drop from the session
      * @param lease of the leader, not sent: as in {@link ConsumerFetch.Request}
+     * @param readerRack the rack whose consumers the follower serves, or empty. That of the request that opens the session counts
      */
     public record Request(
             Follower follower,
@@ -30,7 +31,22 @@ public final class ReplicaFetch {
             int maxBytes,
             List<FetchEntry> changed,
             List<TopicPartition> forgotten,
-            ReadLease lease) {
+            ReadLease lease,
+            String readerRack) {
+        /** Of a follower that serves no consumers. */
+        public Request(
+                Follower follower,
+                long sessionId,
+                int sessionEpoch,
+                int maxWaitMs,
+                int minBytes,
+                int maxBytes,
+                List<FetchEntry> changed,
+                List<TopicPartition> forgotten,
+                ReadLease lease) {
+            this(follower, sessionId, sessionEpoch, maxWaitMs, minBytes, maxBytes, changed, forgotten, lease, "");
+        }
+
         /** For batches that the receiver owns. */
         public Request(
                 Follower follower,
@@ -47,7 +63,22 @@ public final class ReplicaFetch {
         /** The same request, with its batches read into {@code memory}. */
         public Request into(ReadLease memory) {
             return new Request(
-                    follower, sessionId, sessionEpoch, maxWaitMs, minBytes, maxBytes, changed, forgotten, memory);
+                    follower,
+                    sessionId,
+                    sessionEpoch,
+                    maxWaitMs,
+                    minBytes,
+                    maxBytes,
+                    changed,
+                    forgotten,
+                    memory,
+                    readerRack);
+        }
+
+        /** The same request of a follower that serves that rack, with these entries in the place of {@code changed}. */
+        public Request serving(String rack, List<FetchEntry> entries) {
+            return new Request(
+                    follower, sessionId, sessionEpoch, maxWaitMs, minBytes, maxBytes, entries, forgotten, lease, rack);
         }
     }
 

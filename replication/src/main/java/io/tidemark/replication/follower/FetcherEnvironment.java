@@ -2,6 +2,7 @@ package io.tidemark.replication.follower;
 
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.replication.LeaderChannels;
+import io.tidemark.replication.internal.FollowerReaders;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.ReplicationThrottle;
@@ -9,6 +10,7 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What fetchers have of the world around them.
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
  *     fetch is a follower's acknowledgement
  * @param throttle of this broker
  * @param disks no records are copied to a directory below its second floor
+ * @param readers null if this broker serves no consumers as a follower. Not part of the API
  */
 public record FetcherEnvironment(
         LeaderChannels channels,
@@ -29,4 +32,20 @@ public record FetcherEnvironment(
         StorageLatch storageFailures,
         ReplicationThrottle throttle,
         DiskLevels disks,
-        ReplicationLagMetrics metrics) {}
+        ReplicationLagMetrics metrics,
+        @Nullable FollowerReaders readers) {
+    /** Of followers that serve no consumers. */
+    public FetcherEnvironment(
+            LeaderChannels channels,
+            EventLoops loops,
+            Clock clock,
+            Randomness randomness,
+            Supplier<Follower> self,
+            FollowerFlush flush,
+            StorageLatch storageFailures,
+            ReplicationThrottle throttle,
+            DiskLevels disks,
+            ReplicationLagMetrics metrics) {
+        this(channels, loops, clock, randomness, self, flush, storageFailures, throttle, disks, metrics, null);
+    }
+}

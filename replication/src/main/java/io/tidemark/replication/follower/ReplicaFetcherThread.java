@@ -47,6 +47,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     private final EventLoops.Loop loop;
     private final int leaderId;
     private final FetcherState state;
+    private final ServedPartitions served;
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
 
     /** To be copied as soon as what they hold is flushed. */
@@ -75,6 +76,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         this.leader = leader;
         TargetThrottle throttle = new TargetThrottle(environment.throttle(), this::isMember);
         this.state = new FetcherState(config, environment.randomness(), throttle, this::flushedOffset);
+        this.served = new ServedPartitions(environment.readers(), partitions);
         this.loop = environment.channels().openLoop(name, environment.loops());
     }
 
@@ -232,6 +234,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     }
 
     private void drop(TopicPartition partition) {
+        served.onInterrupted(partition);
         state.remove(partition);
         if (partitions.remove(partition) != null) {
             environment.metrics().forget(partition);
@@ -267,7 +270,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         Optional<ReplicaFetch.Request> request =
                 state.nextRequest(environment.self().get(), nowNs);
         if (request.isPresent()) {
-            send(request.get());
+            send(served.announce(request.get()));
             return;
         }
         OptionalLong wakeAtNs = state.wakeAtNs(nowNs);
@@ -307,12 +310,16 @@ final class ReplicaFetcherThread implements AutoCloseable {
             }
         }
         logPauses();
+        if (answer.error() == ErrorCode.NONE) {
+            served.onResponse();
+        }
         if (changed.isEmpty() || stopped) {
             pump();
-            return;
+        } else {
+            flushing = true;
+            environment.flush().flush(changed, () -> onLoop(this::onFlushed));
         }
-        flushing = true;
-        environment.flush().flush(changed, () -> onLoop(this::onFlushed));
+        served.wakeConsumers();
     }
 
     /** Said once when it changes, however often it is tried meanwhile. */
@@ -360,7 +367,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     }
 
     private void apply(FetcherStep step, Partition partition, List<Partition> changed) {
-        FollowerStep outcome = touchLog(step, partition);
+        FollowerStep outcome = served.apply(step, partition, () -> touchLog(step, partition));
         if (outcome instanceof FollowerStep.Done && !isEmptyAppend(step)) {
             changed.add(partition);
         }
@@ -422,6 +429,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     }
 
     private void onPause(Pause pause) {
+        served.onInterrupted(pause.partition());
         pauses.computeIfAbsent(pause.reason(), reason -> new ArrayList<>()).add(pause.partition());
         environment.metrics().failed(pause.partition());
     }

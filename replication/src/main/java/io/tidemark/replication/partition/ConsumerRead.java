@@ -6,7 +6,7 @@ import io.tidemark.model.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a leader answers to a consumer about one partition: below the high watermark only (I15). */
+/** What a replica answers to a consumer about one partition: below the high watermark only (I15). */
 public sealed interface ConsumerRead {
     /**
      * @param fetchPosition the consumer waits for the bytes between this and its end, the high watermark or the last stable offset

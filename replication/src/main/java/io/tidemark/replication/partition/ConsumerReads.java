@@ -8,15 +8,18 @@ import io.tidemark.core.log.TimeSearch;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
+import io.tidemark.replication.internal.ReadPermit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * What consumers read of one replica: batches and offsets, all below the high watermark (I15). Thread-safe.
+ * What consumers read of one replica: batches and offsets, all below the high watermark (I15). Thread-safe. Only a leader
+ * looks up offsets; a follower serves batches to consumers in its rack while its {@link ReadPermit} holds.
  *
  * <p>Batches are read without the partition's lock, so a read is checked against the published view before and after
  * the bytes are copied. Every method that reads the disk may throw {@link KafkaStorageException}. A corrupt batch is not
@@ -33,6 +36,8 @@ public final class ConsumerReads {
     private final LogReads reads;
     private final int localBrokerId;
     private final LocalReplicaState replica;
+    private final ReadPermit permit;
+    private final FollowerServing serving;
     private final Function<Supplier<OffsetLookup>, OffsetLookup> locked;
 
     /**
@@ -58,11 +63,15 @@ public final class ConsumerReads {
             LogReads reads,
             int localBrokerId,
             LocalReplicaState replica,
+            ReadPermit permit,
+            SafetyRules rules,
             Function<Supplier<OffsetLookup>, OffsetLookup> locked) {
         this.log = log;
         this.reads = reads;
         this.localBrokerId = localBrokerId;
         this.replica = replica;
+        this.permit = permit;
+        this.serving = new FollowerServing(rules);
         this.locked = locked;
     }
 
@@ -74,17 +83,35 @@ public final class ConsumerReads {
      */
     public ConsumerRead read(Request request, ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum) {
         LocalReplicaState.Published now = replica.published();
-        ErrorCode error = Fencing.consumer(now.view(), now.idleError(), entry.currentLeaderEpoch());
+        PartitionView view = now.view();
+        ErrorCode error = Fencing.consumer(view, now.idleError(), entry.currentLeaderEpoch(), serves(view, entry));
         if (error != ErrorCode.NONE) {
-            return refusedRead(error, now.view());
+            return refusedRead(error, view);
         }
         ConsumerRead read;
         try {
-            read = reads.forConsumer(request, entry, maxBytes, minimum, now.view());
+            read = view.servesConsumers()
+                    ? reads.forConsumer(request, entry, maxBytes, minimum, view)
+                    : readAsFollower(request, entry, maxBytes, minimum, view);
         } catch (LogClosedException e) {
             return refusedRead(replica.published().idleError(), view());
         }
-        return isStillValid(now.view()) ? read : refusedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER, view());
+        return isStillValid(view) ? read : refusedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER, view());
+    }
+
+    /** Whether the replica with this view serves the entry's consumer: as the leader, or as a follower in its rack. */
+    public boolean serves(PartitionView view, ConsumerFetch.Entry entry) {
+        return view.servesConsumers() || permit.serves(view, entry.rack());
+    }
+
+    private ConsumerRead readAsFollower(
+            Request request, ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum, PartitionView view) {
+        permit.onRead();
+        if (serving.rejects(entry.fetchOffset(), view)) {
+            return refusedRead(ErrorCode.OFFSET_OUT_OF_RANGE, view);
+        }
+        ConsumerRead read = reads.forConsumer(request, entry, maxBytes, minimum, serving.bounds(view, log.end()));
+        return serving.mayGive(read) ? read : refusedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER, view);
     }
 
     /** Looks up the partition's start offset, or its end as consumers see it. Does not read the disk. */
@@ -145,7 +172,10 @@ public final class ConsumerReads {
     }
 
     private boolean isStillValid(PartitionView before) {
-        return view().servesConsumersIn(before.leaderEpoch()) && log.truncations() == before.truncations();
+        PartitionView now = view();
+        return now.role() == before.role()
+                && now.leaderEpoch() == before.leaderEpoch()
+                && log.truncations() == before.truncations();
     }
 
     private PartitionView view() {

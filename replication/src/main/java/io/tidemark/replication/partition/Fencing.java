@@ -31,9 +31,14 @@ final class Fencing {
         return follower(view, idleError, orCurrent(askedEpoch, view));
     }
 
-    /** Checks a consumer's read or offset lookup. {@link #ANY_EPOCH} matches every epoch. */
+    /** Checks a consumer's offset lookup. {@link #ANY_EPOCH} matches every epoch. */
     static ErrorCode consumer(PartitionView view, ErrorCode idleError, int askedEpoch) {
-        return check(view, idleError, orCurrent(askedEpoch, view), view.servesConsumers());
+        return consumer(view, idleError, askedEpoch, view.servesConsumers());
+    }
+
+    /** The same for a read, which a follower may serve too. */
+    static ErrorCode consumer(PartitionView view, ErrorCode idleError, int askedEpoch, boolean roleServes) {
+        return check(view, idleError, orCurrent(askedEpoch, view), roleServes);
     }
 
     private static ErrorCode check(PartitionView view, ErrorCode idleError, int askedEpoch, boolean roleServes) {

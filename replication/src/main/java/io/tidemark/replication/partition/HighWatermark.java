@@ -26,7 +26,7 @@ final class HighWatermark {
         return offset;
     }
 
-    /** Position of {@link #offset()}; known in a leader only. */
+    /** Position of {@link #offset()}; known in a leader, and in a follower after an append. */
     long position() {
         return position;
     }
@@ -36,7 +36,7 @@ final class HighWatermark {
         return cutsBelow;
     }
 
-    /** Sets the byte position when this replica becomes the leader. */
+    /** Sets the byte position: in a new leader, and after each append of a follower. */
     void locate(long positionOfOffset) {
         position = positionOfOffset;
     }
@@ -54,12 +54,15 @@ final class HighWatermark {
         return true;
     }
 
-    /** Raises a follower's high watermark if {@code to} is higher, and returns whether it was. */
+    /** Raises a follower's high watermark if {@code to} is higher, and returns whether it was. Its position is then unknown. */
     boolean followTo(long to) {
+        if (to > offset) {
+            forgetPosition();
+        }
         return raiseTo(new LogOffset(to, LogOffset.UNKNOWN_POSITION));
     }
 
-    /** Drops the position when a role ends, since only a leader maintains it. */
+    /** Drops the position when a role ends or the log is truncated. */
     void forgetPosition() {
         position = LogOffset.UNKNOWN_POSITION;
     }

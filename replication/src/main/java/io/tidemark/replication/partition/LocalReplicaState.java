@@ -219,6 +219,10 @@ final class LocalReplicaState {
         }
         long logEnd = log.end().offset();
         highWatermark.followTo(FollowerRole.highWatermark(highWatermark.offset(), result.highWatermark(), logEnd));
+        if (highWatermark.position() == LogOffset.UNKNOWN_POSITION
+                || log.truncations() != published.view().truncations()) {
+            highWatermark.locate(log.positionOf(highWatermark.offset()));
+        }
         publish();
         log.transactions().replicatedBound(Math.min(result.replicatedBound(), highWatermark.offset()));
         log.advanceStartOffset(result.logStartOffset());
@@ -438,6 +442,7 @@ final class LocalReplicaState {
     private void truncate(long target, Runnable truncateLog) {
         long before = highWatermark.offset();
         highWatermark.cutTo(target);
+        highWatermark.forgetPosition();
         publish();
         try {
             truncateLog.run();

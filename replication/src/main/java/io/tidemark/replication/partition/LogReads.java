@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A leader's reads. They use only one {@link PartitionView} and the log, and take no lock. The caller must check that
+ * A replica's reads. They use only one {@link PartitionView} and the log, and take no lock. The caller must check that
  * the view is still valid after the bytes were copied.
  */
 final class LogReads {

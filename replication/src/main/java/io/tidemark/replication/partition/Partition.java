@@ -24,6 +24,7 @@ import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.fetch.ReplicaFetch;
+import io.tidemark.replication.internal.ReadPermit;
 import io.tidemark.replication.partition.Became.Change;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -60,6 +61,7 @@ public final class Partition {
     private final LogReads reads;
     private final LeaderAppends appends;
     private final ConsumerReads consumerReads;
+    private final ReadPermit readPermit;
     private final int localBrokerId;
     private final LongSupplier localBrokerEpoch;
     private final boolean countsForcedEnds;
@@ -97,7 +99,9 @@ public final class Partition {
         this.countsForcedEnds = settings.countsForcedEnds();
         this.replica = new LocalReplicaState(log, localBrokerId, settings, initialHighWatermark);
         this.appends = new LeaderAppends(log, reads, localBrokerId, replica::published, this::onAppended);
-        this.consumerReads = new ConsumerReads(log, reads, localBrokerId, replica, this::locked);
+        this.readPermit = new ReadPermit(log.partition(), this::view, this::isInSync);
+        this.consumerReads =
+                new ConsumerReads(log, reads, localBrokerId, replica, readPermit, settings.rules(), this::locked);
     }
 
     public TopicPartition partition() {
@@ -115,6 +119,16 @@ public final class Partition {
     /** Reads batches and offsets for consumers. */
     public ConsumerReads consumerReads() {
         return consumerReads;
+    }
+
+    /** For the replica's fetcher. Not part of the API. */
+    public ReadPermit readPermit() {
+        return readPermit;
+    }
+
+    private boolean isInSync() {
+        PartitionState state = replica.published().state();
+        return state != null && state.inIsr(localBrokerId);
     }
 
     /** The published snapshot, against which delayed requests check their conditions. One volatile read. */

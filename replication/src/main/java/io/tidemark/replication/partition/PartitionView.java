@@ -10,13 +10,13 @@ import io.tidemark.model.PartitionState;
  * @param leaderEpoch of the role; -1 without one
  * @param leader broker id of the leader, or {@link PartitionState#NO_LEADER}
  * @param highWatermark first offset that consumers may not read
- * @param highWatermarkPosition its position, which follows it always; -1 unless this is the leader
+ * @param highWatermarkPosition its position, which follows it always; -1 without a role, and in a follower before its first append
  * @param gateOpen whether |members confirmed and not proposed for removal| is at least the effective min ISR; false unless
  *     this is the leader
  * @param truncations of the log when this was published
  * @param lastStableOffset first offset that READ_COMMITTED may not read: the start of the oldest transaction without a marker below the high
  *     watermark, else the high watermark. Not below the log start offset at the time when this was published
- * @param lastStablePosition its position, or a lower one if the start of that transaction is deleted; -1 unless this is the leader
+ * @param lastStablePosition its position, or a lower one if the start of that transaction is deleted; -1 if that of the high watermark is
  */
 public record PartitionView(
         Role role,
@@ -73,8 +73,8 @@ public record PartitionView(
     }
 
     /**
-     * Whether consumers may read this replica, and look up offsets in it. A read checks this before it starts, after it
-     * has copied the bytes, and while it waits.
+     * Whether every consumer may read this replica, and look up offsets in it. A follower serves only some reads
+     * ({@link ConsumerReads#serves}).
      */
     public boolean servesConsumers() {
         return role == Role.LEADER;

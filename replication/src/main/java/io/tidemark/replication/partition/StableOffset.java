@@ -26,7 +26,7 @@ final class StableOffset {
         return offset;
     }
 
-    /** Known in a leader only. */
+    /** Known while the high watermark's is. */
     long position() {
         return position;
     }

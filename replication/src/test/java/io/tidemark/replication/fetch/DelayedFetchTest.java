@@ -187,7 +187,8 @@ final class DelayedFetchTest {
     }
 
     private DelayedFetch.Wait waitOn(int view) {
-        return new DelayedFetch.Wait(() -> views[view], () -> logStartOffset, 4, 0, 10, 1_000);
+        return new DelayedFetch.Wait(
+                () -> views[view], PartitionView::servesConsumers, () -> logStartOffset, 4, 0, 10, 1_000);
     }
 
     private static PartitionView view(long highWatermarkPosition) {

@@ -105,7 +105,7 @@ public final class TestBroker {
         this.deletions = purgatory("delete-records");
         this.sessionFetches = purgatory("session-fetch");
         this.watches = new PartitionWatches(
-                this::find, sessionFetches, loops.scheduler().clock());
+                this::find, sessionFetches, loops.scheduler().clock(), waits.sessions());
         this.signals = new PurgatorySignals(waits, produces, deletions, proposals::add, wakeUps, watches::changed);
         LocalReplicas replicas = new LocalReplicas(this::find, signals, storageLatch);
         this.produceHandler = new ProduceHandler(

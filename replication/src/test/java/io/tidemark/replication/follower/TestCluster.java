@@ -20,6 +20,7 @@ import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.fetch.TestBroker;
 import io.tidemark.replication.fetch.TestLogs;
+import io.tidemark.replication.internal.FollowerReaders;
 import io.tidemark.replication.partition.Became;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.runtime.Cancellable;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,8 @@ final class TestCluster {
     private final FollowerFlush flush;
     private long nextBrokerEpoch = 100;
     private int channelsOpened;
+    private int exchanges;
+    private IntFunction<FetchSettings> settings = id -> FetchSettings.DEFAULTS;
 
     /** A broker's process. */
     private record Life(TestBroker broker, FetcherPool pool, ReplicationLagMetrics metrics, LifeScheduler scheduler) {}
@@ -85,10 +89,26 @@ final class TestCluster {
         this.flush = flush;
     }
 
+    /** For the brokers that start from now on. */
+    void configure(IntFunction<FetchSettings> byBroker) {
+        settings = byBroker;
+    }
+
+    /** How many fetches followers have sent. */
+    int exchanges() {
+        return exchanges;
+    }
+
+    /** Writes another in-sync set in the same leader epoch. */
+    void setIsr(TopicPartition partition, Integer... isr) {
+        PartitionState state = states.get(partition);
+        write(state, state.leader(), state.leaderEpoch(), members(List.of(isr)));
+    }
+
     /** A new process of the broker over the logs that it has. */
     void start(int id) {
-        TestBroker broker =
-                new TestBroker(id, nextBrokerEpoch++, loops, FetchSettings.DEFAULTS, loops.open("wake-ups"));
+        FetchSettings fetch = settings.apply(id);
+        TestBroker broker = new TestBroker(id, nextBrokerEpoch++, loops, fetch, loops.open("wake-ups"));
         ReplicationLagMetrics metrics = new ReplicationLagMetrics(
                 new SimpleMeterRegistry(), loops.scheduler().clock());
         FetcherEnvironment environment = new FetcherEnvironment(
@@ -101,7 +121,15 @@ final class TestCluster {
                 broker.storageLatch(),
                 broker.throttle(),
                 broker.disks(),
-                metrics);
+                metrics,
+                fetch.rack().isEmpty()
+                        ? null
+                        : new FollowerReaders(
+                                fetch.rack(),
+                                FETCHERS.maxWait(),
+                                loops.scheduler().clock(),
+                                loops.scheduler(),
+                                broker.signals()::wakeConsumers));
         LifeScheduler scheduler = new LifeScheduler(loops.scheduler());
         TestLogs logs = disks.get(id);
         if (logs == null) {
@@ -339,6 +367,7 @@ final class TestCluster {
         public void fetch(ReplicaFetch.Request request, Consumer<ReplicaFetch.Answer> answer) {
             assertThat(outstanding).as("one request is outstanding at a time").isNull();
             outstanding = answer;
+            exchanges++;
             network.execute(() -> {
                 if (!channels.contains(this) || !lives.containsKey(to)) {
                     answer(answer, ReplicaFetch.Answer.failed(ErrorCode.BROKER_NOT_AVAILABLE));

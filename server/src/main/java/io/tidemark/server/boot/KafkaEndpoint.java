@@ -71,6 +71,7 @@ final class KafkaEndpoint {
                         runtime.randomness("fetch-sessions"),
                         runtime.registry()),
                 runtime.scheduler(),
+                runtime.clock(),
                 config.kafka().autoCreateTopics(),
                 components.broker().missingTopics()::isReserved));
         routes.addAll(GroupRoutes.routes(api, runtime.clock()));

@@ -99,7 +99,9 @@ final class Replicas {
                         broker.log().flush().mode(),
                         environment.rules()),
                 fetchers(broker, environment.threadCounts(), environment.firstFetchBackoff()),
-                FetchSettings.DEFAULTS.withRoundsFor(config.lagTimeMax()));
+                FetchSettings.DEFAULTS
+                        .withRoundsFor(config.lagTimeMax())
+                        .withRack(broker.rack(), broker.followerReads()));
     }
 
     /** Fetchers beyond the configured number share the response limit, so that a leader's fetchers take no more memory together. */

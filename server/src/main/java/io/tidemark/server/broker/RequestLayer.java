@@ -32,6 +32,7 @@ import io.tidemark.server.api.TimeSearches;
 import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.metadata.InternalTopicSpec;
 import io.tidemark.server.metrics.LimitMeters;
+import io.tidemark.server.metrics.RackMeters;
 import io.tidemark.server.quota.Throttling;
 import java.util.List;
 
@@ -88,7 +89,10 @@ public final class RequestLayer {
                 .register(environment.registry());
         FetchPort limited = budgets.fetches(broker.replication().fetches()::fetch);
         return new FetchApi(
-                context.observer().meteredFetches(limited),
+                context.observer()
+                        .meteredFetches(new RackMeters(
+                                        environment.registry(), context.config().rack())
+                                .fetches(limited)),
                 ResponseSize.limit(
                         context.config().requests().fetchMaxBytes(),
                         budgets.responseBytes().max(),

@@ -1,14 +1,23 @@
 package io.tidemark.server.kafka;
 
 import io.tidemark.runtime.Cancellable;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a handler keeps from one request of a connection to the next: a fetch session. Confined to the connection's loop. */
+/** What a handler keeps from one request of a connection to the next: a fetch session, and attachments. Confined to the connection's loop. */
 public final class ConnectionState {
+    private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>(1);
     private @Nullable Cancellable kept;
 
     public @Nullable Cancellable get() {
         return kept;
+    }
+
+    /** The connection's one object of that type, which needs no closing. Callable on any thread. */
+    public <T> T attachment(Class<T> type, Supplier<T> first) {
+        return type.cast(attachments.computeIfAbsent(type, absent -> first.get()));
     }
 
     /** Cancels what was kept before. The connection does so too when it closes. */

@@ -8,6 +8,7 @@ import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
 import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
@@ -204,10 +205,12 @@ final class MappersTest {
                 1,
                 1 << 20,
                 List.of(
-                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19, 1L << 34),
+                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19, 1L << 34).withReaders(),
                         new FetchEntry(TOPIC_ID, new TopicPartition("orders", 8), 1, 2, 1, 0, 100),
                         new FetchEntry(new TopicId(5, 6), new TopicPartition("other", 0), 1, 2, 1, 0, 100)),
-                List.of(new TopicPartition("orders", 9)));
+                List.of(new TopicPartition("orders", 9)),
+                ReadLease.NONE,
+                "eu-1a");
 
         // then
         assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.toWire(1, request)))

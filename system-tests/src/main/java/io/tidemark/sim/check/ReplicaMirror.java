@@ -69,7 +69,7 @@ public final class ReplicaMirror {
             return false;
         }
         boolean sameLife = now == source;
-        boolean isNews = !sameLife || view == null || !view.equals(newView) || !newEnd.equals(logEnd);
+        boolean isNews = !sameLife || view == null || !isSame(view, newView) || !newEnd.equals(logEnd);
         viewBefore = sameLife ? view : null;
         view = newView;
         logEnd = newEnd;
@@ -83,6 +83,26 @@ public final class ReplicaMirror {
             add(more == null ? List.of() : more);
         }
         return isNews;
+    }
+
+    /** A follower finds the positions of its offsets only with its first append, which is no news. */
+    private static boolean isSame(PartitionView before, @Nullable PartitionView now) {
+        return now != null && withoutPositions(before).equals(withoutPositions(now));
+    }
+
+    private static PartitionView withoutPositions(PartitionView view) {
+        return view.role() == Role.LEADER
+                ? view
+                : new PartitionView(
+                        view.role(),
+                        view.leaderEpoch(),
+                        view.leader(),
+                        view.highWatermark(),
+                        -1,
+                        view.gateOpen(),
+                        view.truncations(),
+                        view.lastStableOffset(),
+                        -1);
     }
 
     /** Nobody runs on the machine; the disk has what it had. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; never blocks.
  */
 final class Backlog {
-    /** The read is not to wait: it would give an error or a divergence, or catch up on older batches. */
+    /** The read is not to wait: it would give an error, a divergence or a preferred replica, or catch up on older batches. */
     static final long URGENT = Long.MAX_VALUE;
 
     private final ConsumerFetch.Entry entry;
@@ -43,7 +43,7 @@ final class Backlog {
 
     private boolean isValid(Partition replica, PartitionView view) {
         Log log = replica.log();
-        return view.servesConsumers()
+        return replica.consumerReads().serves(view, entry)
                 && (entry.currentLeaderEpoch() == -1 || entry.currentLeaderEpoch() == view.leaderEpoch())
                 && !TopicIdCheck.fails(entry.topicId(), replica)
                 && entry.fetchOffset() >= log.startOffset()

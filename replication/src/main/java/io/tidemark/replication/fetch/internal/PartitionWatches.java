@@ -3,6 +3,8 @@ package io.tidemark.replication.fetch.internal;
 import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.fetch.FetchSessions;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.Clock;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ public final class PartitionWatches {
     private final Function<TopicPartition, Optional<Partition>> replicas;
     private final Purgatory<Object, DelayedOperation> waiting;
     private final Clock clock;
+    private final FetchSessions followers;
 
     /** A list is replaced, never changed, so that {@link #changed} needs no lock for it. */
     private final ConcurrentMap<TopicPartition, List<Runnable>> watchers = new ConcurrentHashMap<>();
@@ -28,7 +31,9 @@ public final class PartitionWatches {
     public PartitionWatches(
             Function<TopicPartition, Optional<Partition>> replicas,
             Purgatory<Object, DelayedOperation> waiting,
-            Clock clock) {
+            Clock clock,
+            FetchSessions followers) {
+        this.followers = followers;
         this.replicas = replicas;
         this.waiting = waiting;
         this.clock = clock;
@@ -50,6 +55,10 @@ public final class PartitionWatches {
     /** How many partitions are watched by any session. */
     public int size() {
         return watchers.size();
+    }
+
+    boolean redirects(Partition replica, ConsumerFetch.Entry entry) {
+        return followers.preferredReplica(replica, entry) >= 0;
     }
 
     void add(TopicPartition partition, Runnable watcher) {

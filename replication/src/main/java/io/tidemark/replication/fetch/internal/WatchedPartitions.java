@@ -96,7 +96,7 @@ public final class WatchedPartitions<T> {
     }
 
     /**
-     * Waits until {@code minBytes} are readable or a partition has an error or a divergence, and not at all if nothing is watched. One
+     * Waits until {@code minBytes} are readable or a partition has an error, a divergence or a preferred replica, and not at all if nothing is watched. One
      * wait at a time.
      *
      * @param done given the milliseconds that are left of {@code maxWaitMs}, on any thread, with no lock held; {@link #close} cancels it
@@ -197,7 +197,9 @@ public final class WatchedPartitions<T> {
         void count(Watch watch) {
             Backlog backlog = watch.backlog;
             Optional<Partition> replica = replicas.apply(backlog.entry().partition());
-            long bytes = replica.isEmpty() ? Backlog.URGENT : backlog.bytes(replica.get(), isolation);
+            long bytes = replica.isEmpty() || all.redirects(replica.get(), backlog.entry())
+                    ? Backlog.URGENT
+                    : backlog.bytes(replica.get(), isolation);
             if (bytes >= minBytes) {
                 satisfied = true;
             } else if (bytes > 0) {

@@ -44,7 +44,7 @@ final class FetchMapper {
                         refusal(part, api.refuse(caller, part.getTopic(), malformed)), ByteBuffer.allocate(0)));
             } else {
                 order.accepted();
-                entries.add(entry(part));
+                entries.add(entry(part).inRack(wire.getRack(), !part.getNoRedirect()));
             }
         }
         return new Parsed(
@@ -117,6 +117,9 @@ final class FetchMapper {
         if (diverging != null) {
             wire.setDiverging(
                     Divergence.newBuilder().setEpoch(diverging.epoch()).setEndOffset(diverging.endOffset()));
+        }
+        if (result.preferredReplica() >= 0) {
+            wire.setPreferredReplica(result.preferredReplica());
         }
         if (result.leader() >= 0) {
             wire.setLeader(Responses.leaderHint(result.leader(), result.leaderEpoch()));

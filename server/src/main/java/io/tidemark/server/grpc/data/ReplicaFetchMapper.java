@@ -1,5 +1,6 @@
 package io.tidemark.server.grpc.data;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.mapping.BatchesMarshaller;
 import io.tidemark.mapping.Received;
@@ -38,7 +39,8 @@ public final class ReplicaFetchMapper {
                 .setSessionEpoch(request.sessionEpoch())
                 .setMaxWaitMs(request.maxWaitMs())
                 .setMinBytes(request.minBytes())
-                .setMaxBytes(request.maxBytes());
+                .setMaxBytes(request.maxBytes())
+                .setReaderRack(request.readerRack());
         // Entries come sorted by topic, so each id is converted once.
         TopicId id = null;
         String text = "";
@@ -76,7 +78,9 @@ public final class ReplicaFetchMapper {
                 wire.getMinBytes(),
                 wire.getMaxBytes(),
                 changed,
-                forgotten);
+                forgotten,
+                ReadLease.NONE,
+                wire.getReaderRack());
     }
 
     public static BatchesResponse toWire(long correlationId, ReplicaFetch.Answer answer) {
@@ -112,6 +116,7 @@ public final class ReplicaFetchMapper {
                 .setFollowerLogStart(entry.followerLogStart())
                 .setMaxBytes(entry.maxBytes())
                 .setFlushedOffset(entry.flushedOffset())
+                .setHasReaders(entry.hasReaders())
                 .build();
     }
 
@@ -124,7 +129,8 @@ public final class ReplicaFetchMapper {
                 wire.getLastFetchedEpoch(),
                 wire.getFollowerLogStart(),
                 wire.getMaxBytes(),
-                wire.getFlushedOffset());
+                wire.getFlushedOffset(),
+                wire.getHasReaders());
     }
 
     private static ReplicaFetchResult toWire(ReplicaFetch.Result result) {

@@ -116,7 +116,12 @@ final class ConsumerSession implements Cancellable {
             Function<SessionPartition, ConsumerFetch.@Nullable Entry> entries,
             Read read) {
         boolean isStuck = marks.isStuck();
-        marks.prepare(caller, KafkaFetch.isolation(request.isolationLevel()), partitions.values(), entries);
+        marks.prepare(
+                caller,
+                KafkaFetch.isolation(request.isolationLevel()),
+                KafkaFetch.rack(request),
+                partitions.values(),
+                entries);
         if (isStuck) {
             read.start(request.maxWaitMs(), request.minBytes(), inOrder(marks.take()));
         } else {

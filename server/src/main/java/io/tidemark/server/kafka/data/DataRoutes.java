@@ -8,6 +8,7 @@ import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.kafka.wire.messages.WriteTxnMarkersMessages;
+import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.kafka.Route;
@@ -26,6 +27,7 @@ public final class DataRoutes {
             BrokerApi api,
             ConsumerSessions sessions,
             Scheduler scheduler,
+            Clock clock,
             boolean autoCreateTopics,
             Predicate<String> isReserved) {
         KafkaMetadata metadata = new KafkaMetadata(
@@ -34,7 +36,7 @@ public final class DataRoutes {
         PartitionProducers producers = new PartitionProducers(api);
         return List.of(
                 new Route<>(ProduceMessages.API, true, new KafkaProduce(api)::produce),
-                Route.of(FetchMessages.API, new SessionFetches(new KafkaFetch(api, scheduler), sessions)::fetch),
+                Route.of(FetchMessages.API, new SessionFetches(new KafkaFetch(api, scheduler, clock), sessions)::fetch),
                 Route.of(ListOffsetsMessages.API, offsets::list),
                 Route.of(OffsetForLeaderEpochMessages.API, offsets::endsOfEpochs),
                 Route.of(MetadataMessages.API, metadata::metadata),

@@ -18,6 +18,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.Caller;
@@ -43,10 +44,15 @@ final class KafkaFetch {
     private static final int OLDEST_VERSION = 4;
     private static final int FIRST_VERSION_WITH_IDS = 13;
 
+    /** A longer rack counts as none: each partition of a session may keep the one of another request. */
+    private static final int MAX_RACK_LENGTH = 255;
+
     private final BrokerApi api;
     private final Scheduler scheduler;
+    private final Clock clock;
 
-    KafkaFetch(BrokerApi api, Scheduler scheduler) {
+    KafkaFetch(BrokerApi api, Scheduler scheduler, Clock clock) {
+        this.clock = clock;
         this.api = api;
         this.scheduler = scheduler;
     }
@@ -57,11 +63,15 @@ final class KafkaFetch {
             Exchange<FetchMessages.Response> exchange,
             int sessionId,
             UnaryOperator<List<TopicResult>> select) {
-        new Call(exchange, isolation(request.isolationLevel()), sessionId, select).start(request);
+        new Call(exchange, isolation(request.isolationLevel()), sessionId, select, redirects(request, exchange))
+                .start(request);
     }
 
     /** Gives the entry that a read of a session's partition would have; null if the caller can find no such topic. For one request. */
-    Function<SessionPartition, ConsumerFetch.@Nullable Entry> entries(Exchange<FetchMessages.Response> exchange) {
+    Function<SessionPartition, ConsumerFetch.@Nullable Entry> entries(
+            FetchMessages.Request request, Exchange<FetchMessages.Response> exchange) {
+        Redirects redirects = redirects(request, exchange);
+        boolean mayRedirect = redirects != null && redirects.mayRedirect(clock.monotonicNs());
         Map<TopicId, String> names = new HashMap<>();
         return each -> {
             TopicId id = usesTopicIds(exchange) ? TopicId.of(each.key.topicId()) : null;
@@ -70,8 +80,18 @@ final class KafkaFetch {
                     : names.computeIfAbsent(
                             id, missing -> lookUp(exchange.caller(), missing).name());
             TopicPartition partition = Parts.partition(name, each.key.index());
-            return partition == null ? null : entry(partition, id, each.asked);
+            return partition == null ? null : entry(partition, id, each.asked).inRack(rack(request), mayRedirect);
         };
+    }
+
+    /** Null for a consumer without a rack. */
+    private static @Nullable Redirects redirects(
+            FetchMessages.Request request, Exchange<FetchMessages.Response> exchange) {
+        return rack(request).isEmpty() ? null : exchange.connectionState().attachment(Redirects.class, Redirects::new);
+    }
+
+    static String rack(FetchMessages.Request request) {
+        return request.rackId().length() <= MAX_RACK_LENGTH ? request.rackId() : "";
     }
 
     /** The name is empty if there is an error. */
@@ -133,6 +153,7 @@ final class KafkaFetch {
         private final int sessionId;
         private final UnaryOperator<List<TopicResult>> select;
         private final Leaders leaders;
+        private final @Nullable Redirects redirects;
         private final ReadLease lease = api.fetch().lease();
         private final Parts<ConsumerFetch.Result, PartitionResult> parts = new Parts<>();
         private final List<ConsumerFetch.Entry> entries = new ArrayList<>();
@@ -141,7 +162,9 @@ final class KafkaFetch {
                 Exchange<FetchMessages.Response> exchange,
                 Isolation isolation,
                 int sessionId,
-                UnaryOperator<List<TopicResult>> select) {
+                UnaryOperator<List<TopicResult>> select,
+                @Nullable Redirects redirects) {
+            this.redirects = redirects;
             this.exchange = exchange;
             this.isolation = isolation;
             this.sessionId = sessionId;
@@ -157,6 +180,12 @@ final class KafkaFetch {
                 } else {
                     add(topic, topic.topic(), null);
                 }
+            }
+            if (redirects != null) {
+                long nowNs = clock.monotonicNs();
+                redirects.onFetch(entries, nowNs);
+                boolean mayRedirect = redirects.mayRedirect(nowNs);
+                entries.replaceAll(entry -> entry.inRack(rack(request), mayRedirect));
             }
             if (exchange.sendsFiles()) {
                 lease.acceptRanges();
@@ -189,7 +218,6 @@ final class KafkaFetch {
         }
 
         private void add(FetchMessages.Topic topic, String name, @Nullable TopicId id) {
-            Function<ConsumerFetch.Result, PartitionResult> convert = result -> convert(result, id);
             for (FetchMessages.Partition asked : topic.partitions()) {
                 TopicPartition partition = Parts.partition(name, asked.partition());
                 if (partition == null) {
@@ -198,7 +226,7 @@ final class KafkaFetch {
                             failed(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, null));
                 } else {
                     entries.add(entry(partition, id, asked));
-                    parts.accept(convert);
+                    parts.accept(result -> convert(result, id, asked.fetchOffset()));
                 }
             }
         }
@@ -232,13 +260,15 @@ final class KafkaFetch {
                     batches);
         }
 
-        private PartitionResult convert(ConsumerFetch.Result result, @Nullable TopicId id) {
+        private PartitionResult convert(ConsumerFetch.Result result, @Nullable TopicId id, long fetchOffset) {
             TopicPartition partition = result.partition();
             if (result.error() != ErrorCode.NONE) {
                 KafkaError error = DataErrors.ofFetch(leaders.refine(partition, result.error()), exchange.version());
-                return error == KafkaError.NONE
-                        ? throttled(partition, id)
-                        : failed(partition.partition(), error, leaders.hint(partition, error));
+                return error == KafkaError.NONE ? throttled(partition, id) : refused(partition, fetchOffset, error);
+            }
+            if (redirects != null && result.preferredReplica() >= 0) {
+                long end = isolation == Isolation.READ_COMMITTED ? result.lastStableOffset() : result.highWatermark();
+                redirects.onRedirected(partition, fetchOffset, fetchOffset < end, clock.monotonicNs());
             }
             LeaderEpochs.EpochEnd diverging = result.diverging();
             return new PartitionResult(
@@ -250,11 +280,32 @@ final class KafkaFetch {
                     diverging == null ? null : new EpochEndOffset(diverging.epoch(), diverging.endOffset()),
                     null,
                     aborted(result.aborted()),
-                    -1,
+                    result.preferredReplica(),
                     exchange.version() == OLDEST_VERSION && isEmptyEnd(result)
                             ? ByteBuffer.allocate(0)
                             : result.batches(),
                     result.rangeBytes());
+        }
+
+        private PartitionResult refused(TopicPartition partition, long fetchOffset, KafkaError error) {
+            LeaderIdAndEpoch leader = leaders.hint(partition, error);
+            if (redirects != null
+                    && leader != null
+                    && error == KafkaError.NOT_LEADER_OR_FOLLOWER
+                    && redirects.onRefused(partition, fetchOffset)) {
+                return new PartitionResult(
+                        partition.partition(),
+                        KafkaError.NONE,
+                        -1,
+                        -1,
+                        -1,
+                        null,
+                        null,
+                        aborted(List.of()),
+                        leader.leaderId(),
+                        ByteBuffer.allocate(0));
+            }
+            return failed(partition.partition(), error, leader);
         }
 
         /** By first offset, because kafkajs takes the list for sorted. */

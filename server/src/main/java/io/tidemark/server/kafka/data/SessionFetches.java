@@ -76,7 +76,7 @@ final class SessionFetches {
         session.await(
                 request,
                 exchange.caller(),
-                reads.entries(exchange),
+                reads.entries(request, exchange),
                 (maxWaitMs, minBytes, topics) ->
                         reads.fetch(with(request, maxWaitMs, minBytes, topics), exchange, session.id(), session::news));
     }

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class SessionMarks {
     private final FetchWatch<SessionPartition> watch;
 
-    /** New, changed or failed. Those that the next fetch cannot watch stay here: they are read, but do not end a wait. */
+    /** New, changed, failed or redirected. Those that the next fetch cannot watch stay here: they are read, but do not end a wait. */
     private Set<SessionPartition> unchecked = new LinkedHashSet<>();
 
     private Isolation isolation;
+    private String rack = "";
     private boolean expectsProgress;
 
     SessionMarks(FetchWatch<SessionPartition> watch, Isolation isolation) {
@@ -53,16 +54,21 @@ final class SessionMarks {
     /**
      * Watches what is not watched yet, before a fetch waits.
      *
-     * @param all are all marked if the session {@link #isStuck}, or the ACLs or the isolation level have changed
+     * @param all are all marked if the session {@link #isStuck}, or the ACLs, the isolation level or the rack have changed
      * @param entries gives null for a partition whose topic is unknown
      */
     void prepare(
             Caller caller,
             Isolation newIsolation,
+            String newRack,
             Collection<SessionPartition> all,
             Function<SessionPartition, ConsumerFetch.@Nullable Entry> entries) {
-        boolean checksAll = watch.haveRightsChanged(caller) || newIsolation != isolation || expectsProgress;
+        boolean checksAll = watch.haveRightsChanged(caller)
+                || newIsolation != isolation
+                || !newRack.equals(rack)
+                || expectsProgress;
         isolation = newIsolation;
+        rack = newRack;
         expectsProgress = false;
         Set<SessionPartition> refused = new LinkedHashSet<>();
         for (SessionPartition partition : checksAll ? all : unchecked) {
@@ -87,7 +93,7 @@ final class SessionMarks {
     }
 
     void onResult(SessionPartition partition, PartitionResult result) {
-        if (result.errorCode() != KafkaError.NONE) {
+        if (result.errorCode() != KafkaError.NONE || result.preferredReadReplica() >= 0) {
             unchecked.add(partition);
         } else if (result.divergingEpoch() != null || KafkaFetch.isThrottled(result)) {
             watch.mark(partition);

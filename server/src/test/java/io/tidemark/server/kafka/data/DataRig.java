@@ -25,6 +25,8 @@ import io.tidemark.model.Principal;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.replication.fetch.FetchSessions;
+import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.fetch.internal.PartitionWatches;
 import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.AdminRoute;
@@ -87,7 +89,8 @@ final class DataRig {
                         throw new AssertionError(failure);
                     },
                     new PurgatoryMetrics(registry, "session-fetch")),
-            scheduler.clock());
+            scheduler.clock(),
+            new FetchSessions(FetchSettings.DEFAULTS, new SeededRandomness(1)));
 
     ProducePort produces = (request, done) -> unexpected();
     ProducerIdSource producerIds = done -> unexpected();
@@ -137,7 +140,8 @@ final class DataRig {
                 null);
         ConsumerSessions sessions =
                 new ConsumerSessions(requestBytes, this::newWatch, new SeededRandomness(1), registry);
-        routes = new ArrayList<>(DataRoutes.routes(api, sessions, scheduler, autoCreate, "awaits-adoption"::equals));
+        routes = new ArrayList<>(
+                DataRoutes.routes(api, sessions, scheduler, scheduler.clock(), autoCreate, "awaits-adoption"::equals));
         routes.addAll(TxnRoutes.routes(api, scheduler, scheduler.clock()));
     }
 
