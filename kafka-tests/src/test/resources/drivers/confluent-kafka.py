@@ -44,8 +44,9 @@ def offset_at(topic, partition, timestamp):
         return found.offset
 
 
-def member(topic, group, name):
-    settings = {"bootstrap.servers": BOOTSTRAP, "group.id": group, "client.id": name, "partition.assignment.strategy": "cooperative-sticky"}
+def member(topic, group, name, rack=""):
+    settings = {"bootstrap.servers": BOOTSTRAP, "group.id": group, "client.id": name, "partition.assignment.strategy": "cooperative-sticky",
+                "client.rack": rack}
     with closing(Consumer({**LIBRDKAFKA_MEMBER, **settings})) as consumer:
         consumer.subscribe([topic])
         for _ in until_terminated():

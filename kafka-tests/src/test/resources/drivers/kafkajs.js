@@ -88,9 +88,9 @@ const commands = {
   },
 }
 
-async function member(topic, groupId, clientId) {
+async function member(topic, groupId, clientId, rackId = '') {
   const consumer = new Kafka({ ...settings, clientId })
-    .consumer({ groupId, heartbeatInterval: 100, sessionTimeout: 120000, maxWaitTimeInMs: 20 })
+    .consumer({ groupId, rackId, heartbeatInterval: 100, sessionTimeout: 120000, maxWaitTimeInMs: 20 })
   await consumer.subscribe({ topic, fromBeginning: true })
   await consumer.run({ eachMessage: async ({ partition, message }) => console.log(`${partition}@${message.offset}`) })
   process.once('SIGTERM', () => consumer.disconnect())

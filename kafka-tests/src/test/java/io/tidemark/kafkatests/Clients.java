@@ -36,6 +36,23 @@ public final class Clients {
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
+    /** As {@link #loader}, for the client 2.8.2 alone. It takes only its logging from a later version. */
+    static URLClassLoader oldClientLoader() throws IOException {
+        List<URL> urls = new ArrayList<>();
+        try (Stream<Path> later = Files.list(jars(OLDEST))) {
+            for (Path jar : later.filter(file -> file.getFileName().toString().startsWith("slf4j-api"))
+                    .toList()) {
+                urls.add(jar.toUri().toURL());
+            }
+        }
+        urls.add(provided("kafka-clients-2.8.2")
+                .resolve("kafka-clients-2.8.2.jar")
+                .toUri()
+                .toURL());
+        urls.add(Client.testClasses().toUri().toURL());
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
     /** The command that runs a main class of that version of Kafka. */
     public static List<String> kafka(String version, String mainClass, String... arguments) {
         List<String> command = new ArrayList<>(List.of(

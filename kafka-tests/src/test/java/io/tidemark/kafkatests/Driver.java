@@ -12,7 +12,8 @@ import org.apache.kafka.common.TopicPartition;
  *   read TOPIC PARTITION ISOLATION                 as consume, from the start. ISOLATION is read_committed or read_uncommitted
  *   transact TOPIC PARTITIONS STEP...              "ok", or the error of the step that failed; not for kcat and kafka-python
  *   time TOPIC PARTITION TIMESTAMP                 the first offset at or after that time, or -1
- *   member TOPIC GROUP CLIENT_ID                   runs as a {@link Member} until SIGTERM; not for Java's clients
+ *   member TOPIC GROUP CLIENT_ID                   runs as a {@link Member} until SIGTERM; not for Java's clients.
+ *                                                  confluent-kafka and kafkajs take a rack as a fourth word
  * </pre>
  *
  * The topic's name is also the transactional id and the group. The steps are {@code init}, which makes a new producer; {@code zombie}, which

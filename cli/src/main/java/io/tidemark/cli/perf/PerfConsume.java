@@ -63,6 +63,12 @@ final class PerfConsume implements Callable<Integer> {
             description = "warm-up records, excluded from the results; default ${DEFAULT-VALUE}")
     private long warmUp;
 
+    @Option(
+            names = "--rack",
+            paramLabel = "RACK",
+            description = "read from in-sync followers in this rack, where there are any; default: from leaders")
+    private String rack = "";
+
     @Override
     public Integer call() {
         if (records < 1 || warmUp < 0) {
@@ -73,8 +79,8 @@ final class PerfConsume implements Callable<Integer> {
         Output out = output.output();
         Measurement measurement = new Measurement(new SystemClock(), records, out);
         try (Progress shown = progress.start(progress.mode(out), "read", measurement::sample);
-                Consumer consumer =
-                        Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls(), cluster.tokens())) {
+                Consumer consumer = Tidemark.consumer(
+                        ConsumerConfig.of(cluster.bootstrap()).withRack(rack), cluster.tls(), cluster.tokens())) {
             shown.onInterrupt(measurement::tell);
             assign(consumer, found);
             measure(() -> consumer.poll(cluster.timeout()), measurement, warmUp, records);

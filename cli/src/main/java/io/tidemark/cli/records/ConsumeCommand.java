@@ -162,6 +162,12 @@ public final class ConsumeCommand implements Callable<Integer> {
                     "read-committed omits aborted transactions, and the log then ends at the first open one; default read-uncommitted")
     private String isolation = "read-uncommitted";
 
+    @Option(
+            names = "--rack",
+            paramLabel = "RACK",
+            description = "read from in-sync followers in this rack, where there are any; default: from leaders")
+    private String rack = "";
+
     private volatile boolean stopping;
 
     /** The names that {@code --if-no-offset} takes. */
@@ -179,7 +185,9 @@ public final class ConsumeCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
         GroupConfig membership = membership();
-        ConsumerConfig config = ConsumerConfig.of(cluster.bootstrap()).withIsolation(isolation());
+        ConsumerConfig config = ConsumerConfig.of(cluster.bootstrap())
+                .withIsolation(isolation())
+                .withRack(rack);
         Metadata.Topic found = findTopic();
         try (Consumer consumer = Tidemark.consumer(config, cluster.tls(), cluster.tokens());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {

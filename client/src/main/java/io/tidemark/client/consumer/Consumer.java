@@ -78,7 +78,8 @@ public final class Consumer implements AutoCloseable {
                         config.fetchMaxWait(),
                         config.request(),
                         Fetcher.ENDLESS,
-                        config.isolation()),
+                        config.isolation(),
+                        config.rack()),
                 cluster,
                 state);
         this.offsets = new OffsetFinder(cluster, config.isolation());

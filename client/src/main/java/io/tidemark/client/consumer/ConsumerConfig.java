@@ -15,6 +15,7 @@ import java.util.List;
  * @param fetchMaxWait how long a broker may wait for data ({@code fetch.max.wait.ms})
  * @param request how long a response may take beyond {@code fetchMaxWait}
  * @param isolation which transactional records are read ({@code isolation.level})
+ * @param rack the consumer reads from an in-sync follower in this rack, if there is one; empty to read from leaders ({@code client.rack})
  */
 public record ConsumerConfig(
         List<Endpoint> bootstrap,
@@ -23,7 +24,20 @@ public record ConsumerConfig(
         int partitionMaxBytes,
         Duration fetchMaxWait,
         Duration request,
-        Isolation isolation) {
+        Isolation isolation,
+        String rack) {
+    /** Without a rack. */
+    public ConsumerConfig(
+            List<Endpoint> bootstrap,
+            OnOutOfRange onOutOfRange,
+            int fetchMaxBytes,
+            int partitionMaxBytes,
+            Duration fetchMaxWait,
+            Duration request,
+            Isolation isolation) {
+        this(bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, isolation, "");
+    }
+
     /** With READ_UNCOMMITTED. */
     public ConsumerConfig(
             List<Endpoint> bootstrap,
@@ -65,11 +79,17 @@ public record ConsumerConfig(
     }
 
     public ConsumerConfig withOnOutOfRange(OnOutOfRange other) {
-        return new ConsumerConfig(bootstrap, other, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, isolation);
+        return new ConsumerConfig(
+                bootstrap, other, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, isolation, rack);
     }
 
     public ConsumerConfig withIsolation(Isolation other) {
         return new ConsumerConfig(
-                bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, other);
+                bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, other, rack);
+    }
+
+    public ConsumerConfig withRack(String other) {
+        return new ConsumerConfig(
+                bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, isolation, other);
     }
 }

@@ -45,7 +45,9 @@ abstract class DemandStream implements AutoCloseable {
         this.topics = new TopicLookup(cluster);
         this.offsets = new OffsetFinder(cluster, isolation);
         this.fetcher = new Fetcher(
-                new Fetcher.Settings(onOutOfRange, MAX_WAIT, REQUEST, WITHOUT_LEADER, isolation), cluster, new State());
+                new Fetcher.Settings(onOutOfRange, MAX_WAIT, REQUEST, WITHOUT_LEADER, isolation, ""),
+                cluster,
+                new State());
     }
 
     /** Allows one delivery of at most {@code bytes}, or none with 0; replaces a demand that is not used up. */

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Partitions with buffered records are fetched too, so the next response arrives while the last is read. If too much
  * is buffered, the whole leader is skipped: a fetch of only its idle partitions would wait for their data, and delay
  * the busy ones.
+ *
+ * <p>A partition with a {@linkplain PreferredReplicas preferred replica} is fetched there, as if that broker led it. Whatever fails there is
+ * asked of the leader again, so only a leader's error moves a position or reaches the application.
  */
 final class Fetcher {
     /** No timeout. */
@@ -52,6 +55,7 @@ final class Fetcher {
     private final SortedMap<TopicPartition, Trouble> troubles = new TreeMap<>();
     private final SortedMap<TopicPartition, Pause> pauses = new TreeMap<>();
     private final SortedMap<Integer, Deque<TopicPartition>> suspects = new TreeMap<>();
+    private final PreferredReplicas followers = new PreferredReplicas();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     private Cancellable refreshes = () -> {};
     private Cancellable nextTurn = () -> {};
@@ -68,13 +72,15 @@ final class Fetcher {
      * @param maxWait how long a broker may wait for data
      * @param request how long a response may take beyond that
      * @param patience how long a partition may lack a responsive leader before reading it fails
+     * @param rack the consumer's, or empty
      */
     record Settings(
             ConsumerConfig.OnOutOfRange onOutOfRange,
             Duration maxWait,
             Duration request,
             Duration patience,
-            Isolation isolation) {}
+            Isolation isolation,
+            String rack) {}
 
     /** Limits of one response. A leader is not asked while more than {@code partitionMaxBytes} of its partitions are buffered. */
     record Limits(int answerMaxBytes, int partitionMaxBytes) {}
@@ -169,8 +175,11 @@ final class Fetcher {
             if (target == null || cluster.broker(target.leader()) == null || isDisputed(partition, entry.getValue())) {
                 leaderMissing |=
                         troubled(partition, entry.getValue(), ErrorCode.LEADER_NOT_AVAILABLE, "no leader is known");
-            } else if (!open.containsKey(target.leader())) {
-                Turn turn = byLeader.computeIfAbsent(target.leader(), id -> new Turn(settings.maxWait()));
+                continue;
+            }
+            int source = followers.source(partition, target, cluster.metadata());
+            if (!open.containsKey(source)) {
+                Turn turn = byLeader.computeIfAbsent(source, id -> new Turn(settings.maxWait()));
                 turn.bufferedBytes += entry.getValue().bufferedBytes();
                 long pauseNs = pauseNs(partition, nowNs);
                 if (pauseNs > 0) {
@@ -215,6 +224,7 @@ final class Fetcher {
         List<Map.Entry<TopicPartition, FetchBuffer.Position>> inTurn = new ArrayList<>(positions.entrySet());
         inTurn.sort(Comparator.comparingLong(entry -> entry.getValue().lastTurn()));
         List<Wire.FetchPart> parts = new ArrayList<>();
+        long nowNs = cluster.clock().monotonicNs();
         for (var entry : inTurn) {
             Metadata.Partition target = cluster.metadata().partition(entry.getKey());
             parts.add(new Wire.FetchPart(
@@ -223,7 +233,8 @@ final class Fetcher {
                     entry.getValue().fetchOffset(),
                     entry.getValue().lastEpoch(),
                     limits.partitionMaxBytes(),
-                    entry.getValue().topicId()));
+                    entry.getValue().topicId(),
+                    followers.declinesRedirect(entry.getKey(), nowNs)));
         }
         int waitMs = suspects.containsKey(leader)
                 ? 0
@@ -236,7 +247,8 @@ final class Fetcher {
         open.put(leader, new Open(id, timeout, limits.answerMaxBytes()));
         lane(leader, connection)
                 .fetch(
-                        new Wire.FetchCall(waitMs, 1, limits.answerMaxBytes(), parts, settings.isolation()),
+                        new Wire.FetchCall(
+                                waitMs, 1, limits.answerMaxBytes(), parts, settings.isolation(), settings.rack()),
                         reply -> cluster.loop().execute(() -> onReply(leader, id, positions, reply)));
     }
 
@@ -290,7 +302,7 @@ final class Fetcher {
         try {
             troubled = reply instanceof Reply.Failure<List<Wire.FetchResult>> failure
                     ? refused(leader, positions, failure)
-                    : take(positions, reply.orNull());
+                    : take(leader, positions, reply.orNull());
         } finally {
             taking = false;
         }
@@ -345,8 +357,10 @@ final class Fetcher {
      */
     private Set<TopicPartition> refused(
             int leader,
-            SortedMap<TopicPartition, FetchBuffer.Position> positions,
+            SortedMap<TopicPartition, FetchBuffer.Position> asked,
             Reply.Failure<List<Wire.FetchResult>> failure) {
+        SortedMap<TopicPartition, FetchBuffer.Position> positions = new TreeMap<>(asked);
+        positions.keySet().removeIf(partition -> returnsToLeader(partition, leader, failure.error()));
         if (failure.error() == ErrorCode.MESSAGE_TOO_LARGE && positions.size() > 1) {
             suspects.put(leader, new ArrayDeque<>(positions.keySet()));
         } else if (failure.error().outcome() == ErrorCode.Outcome.FAILED) {
@@ -361,20 +375,50 @@ final class Fetcher {
             positions.forEach(
                     (partition, position) -> troubled(partition, position, failure.error(), failure.message()));
         }
-        return new LinkedHashSet<>(positions.keySet());
+        return new LinkedHashSet<>(asked.keySet());
+    }
+
+    /** If the broker that failed is the partition's preferred replica, gives it up and returns true. */
+    private boolean returnsToLeader(TopicPartition partition, int broker, ErrorCode error) {
+        boolean isFollower = followers.isPreferred(partition, broker);
+        if (isFollower) {
+            followers.onFailed(partition, error, cluster.clock().monotonicNs());
+        }
+        return isFollower;
     }
 
     /** Processes a response. Returns the partitions to retry after a backoff, including those that it omits. */
     private Set<TopicPartition> take(
-            SortedMap<TopicPartition, FetchBuffer.Position> positions, @Nullable List<Wire.FetchResult> results) {
+            int broker,
+            SortedMap<TopicPartition, FetchBuffer.Position> positions,
+            @Nullable List<Wire.FetchResult> results) {
         Set<TopicPartition> troubled = new LinkedHashSet<>(positions.keySet());
         for (Wire.FetchResult result : results == null ? List.<Wire.FetchResult>of() : results) {
             FetchBuffer.Position asked = positions.get(result.partition());
-            if (asked != null && !take(result, asked)) {
+            if (asked != null && !takeFrom(broker, result, asked)) {
                 troubled.remove(result.partition());
             }
         }
         return troubled;
+    }
+
+    /** As {@link #take(Wire.FetchResult, FetchBuffer.Position)}, after it has handled redirects and the failures of followers. */
+    private boolean takeFrom(int broker, Wire.FetchResult result, FetchBuffer.Position asked) {
+        TopicPartition partition = result.partition();
+        if (result.error() != ErrorCode.NONE || result.divergingEnd() != null) {
+            return returnsToLeader(partition, broker, result.error()) || take(result, asked);
+        }
+        if (result.preferredReplica() >= 0) {
+            return !followers.onRedirect(
+                    partition,
+                    result.preferredReplica(),
+                    cluster.metadata(),
+                    cluster.clock().monotonicNs());
+        }
+        if (followers.isPreferred(partition, broker)) {
+            followers.onServed(partition);
+        }
+        return take(result, asked);
     }
 
     /**

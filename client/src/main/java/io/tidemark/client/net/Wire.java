@@ -66,8 +66,17 @@ public final class Wire {
         }
     }
 
-    /** @param minBytes sum over all partitions */
-    public record FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts, Isolation isolation) {
+    /**
+     * @param minBytes sum over all partitions
+     * @param rack the consumer's, or empty
+     */
+    public record FetchCall(
+            int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts, Isolation isolation, String rack) {
+        /** Of a consumer without a rack. */
+        public FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts, Isolation isolation) {
+            this(maxWaitMs, minBytes, maxBytes, parts, isolation, "");
+        }
+
         /** With READ_UNCOMMITTED. */
         public FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts) {
             this(maxWaitMs, minBytes, maxBytes, parts, Isolation.READ_UNCOMMITTED);
@@ -77,6 +86,7 @@ public final class Wire {
     /**
      * @param lastFetchedEpoch epoch of the last record that the client has, or -1
      * @param topicId empty to identify the topic by name only
+     * @param noRedirect whether a leader is to serve the partition itself, although the consumer's rack has a follower
      */
     public record FetchPart(
             TopicPartition partition,
@@ -84,7 +94,19 @@ public final class Wire {
             long fetchOffset,
             int lastFetchedEpoch,
             int maxBytes,
-            String topicId) {
+            String topicId,
+            boolean noRedirect) {
+        /** One that may be redirected. */
+        public FetchPart(
+                TopicPartition partition,
+                int leaderEpoch,
+                long fetchOffset,
+                int lastFetchedEpoch,
+                int maxBytes,
+                String topicId) {
+            this(partition, leaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes, topicId, false);
+        }
+
         /** Without a topic id. */
         public FetchPart(
                 TopicPartition partition, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, int maxBytes) {
@@ -95,6 +117,7 @@ public final class Wire {
     /**
      * @param divergingEnd the offset to which the log was truncated, if that is below what the client has read;
      *     otherwise null
+     * @param preferredReplica the follower to fetch from instead, or -1
      */
     public record FetchResult(
             TopicPartition partition,
@@ -106,7 +129,34 @@ public final class Wire {
             @Nullable Long divergingEnd,
             int leader,
             int leaderEpoch,
-            long lastStableOffset) {
+            long lastStableOffset,
+            int preferredReplica) {
+        /** Without a preferred replica. */
+        public FetchResult(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable Long divergingEnd,
+                int leader,
+                int leaderEpoch,
+                long lastStableOffset) {
+            this(
+                    partition,
+                    error,
+                    message,
+                    highWatermark,
+                    logStartOffset,
+                    batches,
+                    divergingEnd,
+                    leader,
+                    leaderEpoch,
+                    lastStableOffset,
+                    -1);
+        }
+
         /** Of a partition without an open transaction. */
         public FetchResult(
                 TopicPartition partition,

@@ -78,6 +78,7 @@ final class WireMapper {
                 .setMaxWaitMs(call.maxWaitMs())
                 .setMinBytes(call.minBytes())
                 .setMaxBytes(call.maxBytes())
+                .setRack(call.rack())
                 .setIsolation(isolation(call.isolation()));
         for (Wire.FetchPart part : call.parts()) {
             request.addPartitions(FetchPartition.newBuilder()
@@ -87,7 +88,8 @@ final class WireMapper {
                     .setCurrentLeaderEpoch(part.leaderEpoch())
                     .setFetchOffset(part.fetchOffset())
                     .setLastFetchedEpoch(part.lastFetchedEpoch())
-                    .setMaxBytes(part.maxBytes()));
+                    .setMaxBytes(part.maxBytes())
+                    .setNoRedirect(part.noRedirect()));
         }
         return request.build();
     }
@@ -111,7 +113,8 @@ final class WireMapper {
                 result.hasDiverging() ? result.getDiverging().getEndOffset() : null,
                 leaderId(leader),
                 leaderEpoch(leader),
-                result.hasLastStableOffset() ? result.getLastStableOffset() : result.getHighWatermark());
+                result.hasLastStableOffset() ? result.getLastStableOffset() : result.getHighWatermark(),
+                result.hasPreferredReplica() ? result.getPreferredReplica() : -1);
     }
 
     static ListOffsetsRequest offsets(List<Wire.OffsetQuery> queries) {

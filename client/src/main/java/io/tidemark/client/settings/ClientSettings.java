@@ -224,7 +224,8 @@ public final class ClientSettings {
                 get(Key.PARTITION_FETCH_BYTES, defaults.partitionMaxBytes()),
                 get(Key.FETCH_WAIT).orElse(defaults.fetchMaxWait()),
                 get(Key.REQUEST_TIMEOUT).orElse(defaults.request()),
-                get(Key.ISOLATION).orElse(defaults.isolation()));
+                get(Key.ISOLATION).orElse(defaults.isolation()),
+                get(Key.RACK).orElse(defaults.rack()));
     }
 
     public TypedConsumer.Settings typedConsumer() {

@@ -14,7 +14,6 @@ final class KafkaKeys {
             "allow.auto.create.topics",
             "check.crcs",
             "client.dns.lookup",
-            "client.rack",
             "connections.max.idle.ms",
             "enable.metrics.push",
             "fetch.min.bytes",

@@ -65,6 +65,8 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
     static final Key<Long> FETCH_BYTES = number("fetch.max.bytes", 1, Integer.MAX_VALUE);
     static final Key<Long> PARTITION_FETCH_BYTES = number("max.partition.fetch.bytes", 1, Integer.MAX_VALUE);
     static final Key<Duration> FETCH_WAIT = millis("fetch.max.wait.ms", 0);
+    static final Key<String> RACK =
+            new Key<>("client.rack", "at most 255 characters", text -> matching(text, ".{0,255}"));
     static final Key<Isolation> ISOLATION = choice(
             "isolation.level",
             Map.of("read_uncommitted", Isolation.READ_UNCOMMITTED, "read_committed", Isolation.READ_COMMITTED));
@@ -103,6 +105,7 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
             FETCH_BYTES,
             PARTITION_FETCH_BYTES,
             FETCH_WAIT,
+            RACK,
             ISOLATION);
 
     /** The error has neither the value nor a cause that quotes it: a secret may have been put under the wrong key. */

@@ -56,7 +56,8 @@ final class FetcherTest {
                         config.fetchMaxWait(),
                         config.request(),
                         Fetcher.ENDLESS,
-                        config.isolation()),
+                        config.isolation(),
+                        "r2"),
                 cluster,
                 new Shared());
         made.start();
@@ -419,6 +420,67 @@ final class FetcherTest {
                 .extracting(ConsumerRecord::offset)
                 .containsExactly(60L);
         assertThatThrownBy(() -> consumer.poll(Duration.ZERO)).isInstanceOf(LogTruncatedException.class);
+    }
+
+    @Test
+    void shouldReadOnAtThePreferredReplicaUntilItRefuses() {
+        Fetched atLeader = only();
+        assertThat(atLeader.call().rack()).isEqualTo("r2");
+
+        answer(atLeader, redirect(2));
+        Fetched atFollower = only();
+        assertThat(atFollower.broker()).isEqualTo(2);
+        answer(atFollower, data(FIRST, 50));
+
+        Fetched next = only();
+        assertThat(next.broker()).isEqualTo(2);
+        assertThat(buffer.poll(10)).extracting(ConsumerRecord::offset).containsExactly(50L);
+        answer(next, error(FIRST, ErrorCode.FENCED_LEADER_EPOCH));
+        loop.advance(LONGER_THAN_ANY_PAUSE);
+        assertThat(only().broker()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = ErrorCode.class,
+            names = {"NONE", "NOT_LEADER_OR_FOLLOWER", "OFFSET_OUT_OF_RANGE", "CORRUPT_MESSAGE"})
+    void shouldTakeItsPositionBackToTheLeaderWhateverAFollowerSays(ErrorCode error) {
+        answer(only(), redirect(2));
+
+        answer(only(), result(FIRST, error, ByteBuffer.allocate(0), error == ErrorCode.NONE ? 45L : null));
+        loop.advance(Duration.ofMillis(50));
+
+        Fetched back = only();
+        assertThat(failures).isEmpty();
+        assertThat(back.broker()).isEqualTo(1);
+        assertThat(back.call().parts().get(0).fetchOffset()).isEqualTo(50);
+        assertThat(back.call().parts().get(0).noRedirect()).isTrue();
+        loop.advance(PreferredReplicas.FIRST_HOLD);
+        answer(back, data(FIRST, 50));
+        assertThat(only().call().parts().get(0).noRedirect()).isFalse();
+    }
+
+    @Test
+    void shouldStayWithTheLeaderIfTheFollowerIsUnknownOrSilent() {
+        answer(only(), redirect(77));
+        loop.advance(Duration.ofMillis(50));
+        Fetched afterUnknown = only();
+        assertThat(afterUnknown.call().parts().get(0).noRedirect()).isTrue();
+
+        answer(afterUnknown, redirect(2));
+        assertThat(only().broker()).isEqualTo(2);
+        loop.advance(Duration.ofSeconds(15));
+        answer(only(), data(FIRST, 50));
+
+        Fetched later = only();
+        assertThat(later.broker()).isEqualTo(1);
+        assertThat(later.call().parts().get(0).noRedirect()).isTrue();
+        assertThat(failures).isEmpty();
+    }
+
+    private static Wire.FetchResult redirect(int follower) {
+        return new Wire.FetchResult(
+                FIRST, ErrorCode.NONE, "", 90, 40, ByteBuffer.allocate(0), null, -1, -1, 90, follower);
     }
 
     /** What a consumer does with its lock, on one thread. */

@@ -92,6 +92,12 @@ final class ClientSettingsTest {
     }
 
     @Test
+    void shouldApplyTheRack() {
+        assertThat(with("client.rack=eu-1a").consumer())
+                .isEqualTo(ConsumerConfig.of(BROKERS).withRack("eu-1a"));
+    }
+
+    @Test
     void shouldUseTlsAsSoonAsAFileIsNamed() {
         ClientSettings settings = with("ssl.truststore.location=ca ssl.keystore.location=crt ssl.key.location=key");
         assertThat(settings.tls())
