@@ -41,8 +41,10 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
         String words = waived.stream().map(one -> "--without " + one.name()).collect(Collectors.joining(" "));
         SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
         Mix mix = Mix.ORDINARY.with(rules);
-        if (rule.rule().startsWith("T")) {
-            // A run without transactions cannot show it.
+        if (rule.rule().startsWith("T")
+                || rule == SafetyRule.FOLLOWER_SERVES_STABLE
+                || rule == SafetyRule.ONLY_LEADER_REJECTS_OFFSET) {
+            // A run without transactions cannot show it: it has neither READ_COMMITTED nor a model of Kafka's consumer.
             words += " --transactions-one-in 1";
             mix = mix.withTransactionsOneIn(1);
         }

@@ -35,11 +35,12 @@ final class ReportText {
                 report.violations().size()));
         lines.add(String.format(
                 Locale.ROOT,
-                "mean per run: %.0f events, %.1f records sent, %.1f acknowledged, %.2f excused",
+                "mean per run: %.0f events, %.1f records sent, %.1f acknowledged, %.2f excused, %.1f read at followers",
                 report.mean(sum.events()),
                 report.mean(sum.sent()),
                 report.mean(sum.acknowledged()),
-                report.mean(sum.excused())));
+                report.mean(sum.excused()),
+                report.mean(sum.fromFollowers())));
         lines.add(String.format(
                 Locale.ROOT,
                 "              %.2f crashes, %.2f network cuts, %.2f other faults, %.2f leader changes",
@@ -100,6 +101,7 @@ final class ReportText {
         sums.put("leaderChanges", sum.leaderChanges());
         sums.put("excused", sum.excused());
         sums.put("unjudged", sum.unjudged());
+        sums.put("fromFollowers", sum.fromFollowers());
         return sums;
     }
 

@@ -13,9 +13,15 @@ import java.util.SortedMap;
  *
  * @param hosts the brokers' machines by broker id
  * @param answers hears what brokers promise, before it is on its way
+ * @param racks of the consumers
  */
 public record ClientSite(
-        SimWorld world, SimNetwork network, SortedMap<Integer, SimHost> hosts, AnswerObserver answers) {
+        SimWorld world, SimNetwork network, SortedMap<Integer, SimHost> hosts, AnswerObserver answers, Racks racks) {
+    /** Without racks. */
+    public ClientSite(SimWorld world, SimNetwork network, SortedMap<Integer, SimHost> hosts, AnswerObserver answers) {
+        this(world, network, hosts, answers, Racks.NONE);
+    }
+
     public ClientSite {
         hosts = Collections.unmodifiableSortedMap(hosts);
     }

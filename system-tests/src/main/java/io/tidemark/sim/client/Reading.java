@@ -34,7 +34,8 @@ final class Reading {
     /** A consumer of that process, which is told of a position that is out of range. */
     static Consumer consumer(ClientSite site, ClientLife life) {
         ConsumerConfig config = new ConsumerConfig(
-                site.bootstrap(), OnOutOfRange.FAIL, ANSWER_MAX_BYTES, PARTITION_MAX_BYTES, MAX_WAIT, REQUEST);
+                        site.bootstrap(), OnOutOfRange.FAIL, ANSWER_MAX_BYTES, PARTITION_MAX_BYTES, MAX_WAIT, REQUEST)
+                .withRack(site.racks().of(life.threads().id()));
         return new Consumer(config, life.runtime(), life.transport(), () -> {});
     }
 

@@ -55,12 +55,14 @@ final class SimClientListener {
     private final SortedMap<Integer, SimHost> hosts;
     private final SimNetwork network;
     private final AnswerObserver answers;
+    private final Racks racks;
 
     SimClientListener(SimHost host, ClientSite site) {
         this.host = host;
         this.hosts = site.hosts();
         this.network = site.network();
         this.answers = site.answers();
+        this.racks = site.racks();
     }
 
     void produce(Wire.ProduceCall call, Consumer<@Nullable List<Wire.ProduceResult>> answer) {
@@ -130,12 +132,13 @@ final class SimClientListener {
     void fetch(Wire.FetchCall call, Consumer<@Nullable List<Wire.FetchResult>> answer) {
         List<ConsumerFetch.Entry> entries = call.parts().stream()
                 .map(part -> new ConsumerFetch.Entry(
-                        part.partition(),
-                        part.leaderEpoch(),
-                        part.fetchOffset(),
-                        part.lastFetchedEpoch(),
-                        part.maxBytes(),
-                        topicId(part.topicId())))
+                                part.partition(),
+                                part.leaderEpoch(),
+                                part.fetchOffset(),
+                                part.lastFetchedEpoch(),
+                                part.maxBytes(),
+                                topicId(part.topicId()))
+                        .inRack(call.rack(), !part.noRedirect()))
                 .toList();
         Consumer<@Nullable List<Wire.FetchResult>> reply =
                 call.isolation() == Isolation.READ_COMMITTED ? host.afterChecks(answer) : answer;
@@ -148,11 +151,12 @@ final class SimClientListener {
                 ReaderKind.NATIVE,
                 api.lease(),
                 call.isolation());
-        var unused = api.fetch(
-                Caller.ANONYMOUS,
-                request,
-                results -> reply.accept(
-                        results.stream().map(SimClientListener::toWire).toList()));
+        var unused = api.fetch(Caller.ANONYMOUS, request, results -> {
+            for (int i = 0; i < results.size(); i++) {
+                racks.observer().giving(host, entries.get(i), results.get(i));
+            }
+            reply.accept(results.stream().map(SimClientListener::toWire).toList());
+        });
     }
 
     private static Wire.FetchResult toWire(ConsumerFetch.Result result) {
@@ -167,7 +171,8 @@ final class SimClientListener {
                 diverging == null ? null : diverging.endOffset(),
                 result.leader(),
                 result.leaderEpoch(),
-                result.lastStableOffset());
+                result.lastStableOffset(),
+                result.preferredReplica());
     }
 
     private static @Nullable TopicId topicId(String field) {

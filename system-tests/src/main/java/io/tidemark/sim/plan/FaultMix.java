@@ -24,6 +24,7 @@ public final class FaultMix {
     private static final int EPISODE_ONE_IN = 5;
     private static final int SEVERAL_LOOPS_ONE_IN = 3;
     private static final int MOST_LOOPS = 4;
+    private static final int RACKS_ONE_IN = 3;
     private static final int SLOW_IO_ONE_IN = 4;
     private static final int LATEST_COPY_MS = 2_000;
     private static final int LONGEST_DELAY_MS = 600;
@@ -124,7 +125,13 @@ public final class FaultMix {
                 TxnMix.over(GroupMix.over(monitored, mix, chance.fork("groups")), mix, chance.fork("transactions"));
         SimPlan backedUp = RestoreMix.beforeInternalTopics(whole, chance.fork("early backups"));
         SimPlan clocked = ClockMix.over(backedUp, mix, chance.fork("clocks"));
-        return withLoops(withSlowIo(clocked, mix, chance.fork("slow io")), chance.fork("coordinator loops"));
+        SimPlan looped = withLoops(withSlowIo(clocked, mix, chance.fork("slow io")), chance.fork("coordinator loops"));
+        return withRacks(looped, chance.fork("racks"));
+    }
+
+    /** With two racks a follower may share the leader's, or another follower's. */
+    private static SimPlan withRacks(SimPlan plan, SeededRandomness chance) {
+        return chance.oneIn(RACKS_ONE_IN) ? plan.withRacks(2 + chance.nextInt(2)) : plan;
     }
 
     private static SimPlan withLoops(SimPlan plan, SeededRandomness chance) {

@@ -15,6 +15,7 @@ import java.util.Locale;
  * seed 4711
  * brokers 3 min.insync.replicas 2 flush async truncation leader-epoch session 2000ms lag 800ms checkpoint 500ms
  * coordinator-loops 3                                   # of each coordinator; otherwise 1
+ * racks 2                                               # of brokers and consumers; otherwise none
  * without FETCH_IN_ONE_EPOCH                            # a planted fault; any number of these
  * client 0 acks all idempotence off partition 0 rate 5  # records a second
  * length 12000ms
@@ -29,6 +30,7 @@ public final class PlanText {
     private static final int MOST_CLIENT_ID = 999_999;
     private static final int MOST_PARTITIONS = 1_000;
     private static final int MOST_LOOPS = 64;
+    private static final int MOST_RACKS = 9;
     private static final int MOST_RECORDS_PER_SECOND = 100_000;
 
     /** What came of reading a text. */
@@ -53,6 +55,9 @@ public final class PlanText {
         line(text, plan.shape().text());
         if (plan.coordinatorLoops() > 1) {
             line(text, "coordinator-loops " + plan.coordinatorLoops());
+        }
+        if (plan.racks() > 0) {
+            line(text, "racks " + plan.racks());
         }
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
@@ -101,10 +106,12 @@ public final class PlanText {
         private long seed = 1;
         private int lengthMs;
         private int coordinatorLoops = 1;
+        private int racks;
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
-            return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops);
+            return new SimPlan(
+                    seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, racks);
         }
 
         void read(Words words) {
@@ -112,6 +119,8 @@ public final class PlanText {
                 seed = words.wholeNumber();
             } else if (words.take("coordinator-loops")) {
                 coordinatorLoops = words.number(1, MOST_LOOPS);
+            } else if (words.take("racks")) {
+                racks = words.number(1, MOST_RACKS);
             } else if (words.take("without")) {
                 waived.add(words.oneOf(SafetyRule.values(), SafetyRule::name));
             } else if (words.take("client")) {

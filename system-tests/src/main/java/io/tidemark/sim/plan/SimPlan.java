@@ -15,6 +15,7 @@ import java.util.List;
  * @param members of consumer groups
  * @param transactions their clients; without any, their topics do not exist
  * @param coordinatorLoops of each coordinator of each broker
+ * @param racks over which brokers and consumers are spread, so that consumers read from followers; 0 for none
  */
 public record SimPlan(
         long seed,
@@ -25,7 +26,8 @@ public record SimPlan(
         long lengthMs,
         List<MemberPlan> members,
         List<TxnClientPlan> transactions,
-        int coordinatorLoops) {
+        int coordinatorLoops,
+        int racks) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -34,7 +36,7 @@ public record SimPlan(
             List<TimedFault> faults,
             List<ClientPlan> clients,
             long lengthMs) {
-        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1);
+        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1, 0);
     }
 
     public SimPlan {
@@ -49,31 +51,39 @@ public record SimPlan(
 
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
-        return new SimPlan(seed, shape, rules, other, clients, lengthMs, members, transactions, coordinatorLoops);
+        return new SimPlan(
+                seed, shape, rules, other, clients, lengthMs, members, transactions, coordinatorLoops, racks);
     }
 
     /** The same with other clients. */
     public SimPlan withClients(List<ClientPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, other, lengthMs, members, transactions, coordinatorLoops);
+        return new SimPlan(seed, shape, rules, faults, other, lengthMs, members, transactions, coordinatorLoops, racks);
     }
 
     /** The same, longer or shorter. */
     public SimPlan withLengthMs(long otherMs) {
-        return new SimPlan(seed, shape, rules, faults, clients, otherMs, members, transactions, coordinatorLoops);
+        return new SimPlan(
+                seed, shape, rules, faults, clients, otherMs, members, transactions, coordinatorLoops, racks);
     }
 
     /** The same with other members. */
     public SimPlan withMembers(List<MemberPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, other, transactions, coordinatorLoops);
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, other, transactions, coordinatorLoops, racks);
     }
 
     /** The same with other clients of transactions. */
     public SimPlan withTransactions(List<TxnClientPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, other, coordinatorLoops);
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, other, coordinatorLoops, racks);
     }
 
     /** The same with more or fewer loops. */
     public SimPlan withCoordinatorLoops(int other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions, other);
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions, other, racks);
+    }
+
+    /** The same with more or fewer racks. */
+    public SimPlan withRacks(int other) {
+        return new SimPlan(
+                seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, other);
     }
 }

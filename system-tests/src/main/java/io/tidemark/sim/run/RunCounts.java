@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param unjudged runs whose history was not judged, since a disaster took last copies
  * @param groups what happened to consumer groups; what never did is left out
  * @param transactions the same for transactions
+ * @param fromFollowers records that followers gave to consumers
  */
 public record RunCounts(
         long events,
@@ -31,9 +32,10 @@ public record RunCounts(
         long excused,
         long unjudged,
         SortedMap<Coverage, Long> groups,
-        SortedMap<TxnCoverage, Long> transactions) {
+        SortedMap<TxnCoverage, Long> transactions,
+        long fromFollowers) {
     /** Nothing happened yet. */
-    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>());
+    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0);
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
@@ -48,7 +50,8 @@ public record RunCounts(
                 excused + other.excused,
                 unjudged + other.unjudged,
                 sum(groups, other.groups),
-                sum(transactions, other.transactions));
+                sum(transactions, other.transactions),
+                fromFollowers + other.fromFollowers);
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -53,6 +53,7 @@ public final class Shrinker {
         dropMembers();
         dropTxnClients();
         attempt(best.withCoordinatorLoops(1));
+        attempt(best.withRacks(0));
         cutLength();
         eachFault(Shrinker::shorter);
         eachFault(Shrinker::rounder);

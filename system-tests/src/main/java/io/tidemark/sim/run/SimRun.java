@@ -18,6 +18,7 @@ import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.ClientObserver;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.client.FinalDrain;
+import io.tidemark.sim.client.Racks;
 import io.tidemark.sim.client.Workload;
 import io.tidemark.sim.client.WorkloadCounts;
 import io.tidemark.sim.client.WorkloadSettings;
@@ -55,6 +56,7 @@ public final class SimRun {
     private final SimWorld world;
     private final SimCluster cluster;
     private final FaultStriker striker;
+    private final FollowerReadCheck followerReads;
     private final Workload workload;
     private final GroupWorkload groups;
     private final TxnWorkload transactions;
@@ -66,13 +68,25 @@ public final class SimRun {
         world.clock().shiftWall(INTO_CLOCK_FLOORS);
         this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan));
         this.striker = new FaultStriker(world, cluster);
-        ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging);
+        this.followerReads = new FollowerReadCheck(cluster);
+        ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks());
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
         this.transactions = new TxnWorkload(cluster, site);
         if (hasWrongClock(plan)) {
             world.afterEach(new ClockCheck(cluster)::afterEvent);
         }
+    }
+
+    /** Puts the brokers into the plan's racks. */
+    private Racks racks() {
+        if (plan.racks() == 0) {
+            return Racks.NONE;
+        }
+        Racks racks = new Racks(plan.racks(), followerReads);
+        cluster.hosts().forEach((id, host) -> host.configure("broker.rack", racks.of(id)));
+        world.afterEach(followerReads::afterEvent);
+        return racks;
     }
 
     private static boolean hasWrongClock(SimPlan plan) {
@@ -235,6 +249,7 @@ public final class SimRun {
                 cluster.checks().excused(),
                 isJudged ? 0 : 1,
                 groups.counts(),
-                transactions.counts());
+                transactions.counts(),
+                followerReads.records());
     }
 }

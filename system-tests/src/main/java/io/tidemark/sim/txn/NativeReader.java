@@ -29,7 +29,8 @@ final class NativeReader extends TxnReader {
                         plan.maxBytes(),
                         Duration.ofMillis(MAX_WAIT_MS),
                         TxnClient.TIMEOUT)
-                .withIsolation(Isolation.READ_COMMITTED);
+                .withIsolation(Isolation.READ_COMMITTED)
+                .withRack(client.site.racks().of(plan.id()));
         consumer = new Consumer(
                 config, client.life.runtime(), new SimClientTransport(client.site, client.life.threads()), () -> {});
         SortedMap<TopicPartition, Long> beginnings = new TreeMap<>();

@@ -1,0 +1,102 @@
+package io.tidemark.sim.run;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.RecordBatches;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimHost;
+import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.LogContents;
+import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.check.Violation;
+import io.tidemark.sim.client.Racks;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What followers give to consumers: only records that are committed (F1), and nothing that would move a valid position (F2). The readers' own
+ * checks judge the rest: aborted records, and what they skip or repeat.
+ */
+final class FollowerReadCheck implements Racks.Observer {
+    static final String COMMITTED = "FollowerServesCommitted";
+    static final String POSITION = "PositionKept";
+
+    private final SimCluster cluster;
+    private final SortedMap<TopicPartition, Committed> committed = new TreeMap<>();
+    private final List<Given> unchecked = new ArrayList<>();
+    private long records;
+
+    private record Given(SimHost broker, TopicPartition partition, boolean losesPosition, List<RecordMark> records) {}
+
+    private static final class Committed {
+        /** Only looked up, never walked. */
+        private final Set<RecordMark> records = new HashSet<>();
+
+        private int batches;
+    }
+
+    FollowerReadCheck(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** How many records followers have given. */
+    long records() {
+        return records;
+    }
+
+    @Override
+    public void giving(SimHost broker, ConsumerFetch.Entry entry, ConsumerFetch.Result result) {
+        boolean isFollower = cluster.partitionOf(broker.id(), result.partition())
+                .filter(replica -> replica.view().role() == PartitionView.Role.FOLLOWER)
+                .isPresent();
+        if (isFollower) {
+            List<RecordMark> given = new ArrayList<>();
+            RecordBatches.of(result.batches().duplicate())
+                    .forEach(batch -> given.addAll(LogContents.mark(batch).records()));
+            boolean movesPosition = result.error() == ErrorCode.OFFSET_OUT_OF_RANGE || result.diverging() != null;
+            unchecked.add(new Given(broker, result.partition(), movesPosition && isValid(entry), given));
+        }
+    }
+
+    /** Whether the leader would serve that offset. */
+    private boolean isValid(ConsumerFetch.Entry entry) {
+        return cluster.leader(entry.partition())
+                .flatMap(leader -> cluster.partitionOf(leader, entry.partition()))
+                .filter(leader -> leader.log().startOffset() <= entry.fetchOffset()
+                        && entry.fetchOffset() <= leader.view().highWatermark())
+                .isPresent();
+    }
+
+    /** Runs after the cluster's checks, which have then seen what this event committed, unless its process ended in it. */
+    void afterEvent() {
+        unchecked.stream().filter(given -> given.broker.process() != null).forEach(this::check);
+        unchecked.clear();
+    }
+
+    private void check(Given given) {
+        String who = "follower " + given.broker.id() + " of " + given.partition;
+        if (given.losesPosition) {
+            throw new Violation(POSITION, "F2: " + who + " rejects a position that the leader would serve");
+        }
+        records += given.records.size();
+        if (!cluster.checks().isIntact(given.partition)) {
+            return;
+        }
+        Committed known = committed.computeIfAbsent(given.partition, unseen -> new Committed());
+        for (BatchMark batch : cluster.checks().committed(given.partition, known.batches)) {
+            known.batches++;
+            known.records.addAll(batch.records());
+        }
+        for (RecordMark record : given.records) {
+            if (!known.records.contains(record)) {
+                throw new Violation(COMMITTED, "F1: " + who + " gives " + record + ", which is not committed");
+            }
+        }
+    }
+}

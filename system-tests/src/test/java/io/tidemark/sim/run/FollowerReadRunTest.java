@@ -1,0 +1,56 @@
+package io.tidemark.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.sim.Trace;
+import io.tidemark.sim.plan.FaultMix;
+import io.tidemark.sim.plan.Mix;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs of the ordinary mix that all have racks and transactions. */
+final class FollowerReadRunTest {
+    private static final Mix TRANSACTIONS = Mix.ORDINARY.withTransactionsOneIn(1);
+
+    // Fails if: Reading.consumer names no rack; FaultMix draws no racks
+    @Test
+    void shouldReadAtFollowersInTheOrdinaryMix() {
+        long fromFollowers = LongStream.rangeClosed(1, 30)
+                .mapToObj(seed -> FaultMix.draw(seed, Mix.ORDINARY))
+                .filter(plan -> plan.racks() > 0)
+                .limit(5)
+                .mapToLong(plan -> new SimRun(plan, Trace.OFF).run().counts().fromFollowers())
+                .sum();
+
+        assertThat(fromFollowers).isGreaterThan(50);
+    }
+
+    // F1, F2. Fails if: the named check is removed
+    @ParameterizedTest
+    @CsvSource({
+        "FOLLOWER_SERVES_COMMITTED, FollowerServesCommitted",
+        "FOLLOWER_SERVES_STABLE, CommittedReads",
+        "ONLY_LEADER_REJECTS_OFFSET, PositionKept"
+    })
+    void shouldFindAPlantedFault(SafetyRule waived, String check) {
+        Mix planted = TRANSACTIONS.with(SafetyRules.without(waived));
+
+        long seed = LongStream.rangeClosed(1, 200)
+                .filter(each -> run(each, planted).violated().equals(Optional.of(check)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + check + " in 200 seeds"));
+
+        assertThat(run(seed, TRANSACTIONS).violated())
+                .as("seed %d without the fault", seed)
+                .isEmpty();
+    }
+
+    private static RunResult run(long seed, Mix mix) {
+        return new SimRun(FaultMix.draw(seed, mix).withRacks(3), Trace.OFF).run();
+    }
+}
