@@ -12,6 +12,7 @@ import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.RunInfo;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 /** Judges a run by all the checks of docs/testing/chaos-reference.md. Throws as {@link RunFolder} does. */
 public final class RunCheck {
     private static final long MS_PER_MINUTE = 60_000;
+    private static final int MOST_PERCENT = 51;
 
     private final RunFolder folder;
     private final RunInfo run;
@@ -102,6 +104,7 @@ public final class RunCheck {
         List<GroupTotals> groups = run.workload().groups() ? checkGroups() : List.of();
         Map<String, Long> transactions = run.workload().transactions() ? checkTransactions() : Map.of();
         List<ClientVerdict> otherClients = run.workload().otherClients() ? checkOtherClients() : List.of();
+        Map<String, Long> racks = Racks.of(run).count() > 0 ? checkRacks() : Map.of();
         findings.removeIf(finding -> finding.illegal() + finding.allowed() == 0);
         findings.sort(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
                 .thenComparing(Finding::kind));
@@ -113,7 +116,15 @@ public final class RunCheck {
                 availability.outages(faults),
                 groups,
                 transactions,
-                otherClients);
+                otherClients,
+                racks);
+    }
+
+    private Map<String, Long> checkRacks() {
+        RackTraffic traffic = RackTraffic.of(folder.samples());
+        require("bytes from followers", traffic.followerBytes(), 1);
+        require("percent of bytes from the consumer's rack", traffic.ownRackPercent(), MOST_PERCENT);
+        return traffic.counts();
     }
 
     private List<ClientVerdict> checkOtherClients() {

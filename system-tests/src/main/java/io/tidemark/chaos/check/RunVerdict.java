@@ -17,6 +17,7 @@ import java.util.Objects;
  * @param groups none in a run without consumer groups
  * @param transactions counts by what they count; none in a run without transactions
  * @param otherClients none in a run without them
+ * @param racks where consumers got their bytes; none in a run without racks
  */
 public record RunVerdict(
         Outcome outcome,
@@ -26,7 +27,8 @@ public record RunVerdict(
         List<Outage> outages,
         List<GroupTotals> groups,
         Map<String, Long> transactions,
-        List<ClientVerdict> otherClients) {
+        List<ClientVerdict> otherClients,
+        Map<String, Long> racks) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
@@ -36,6 +38,7 @@ public record RunVerdict(
         transactions =
                 Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(transactions, Map.of())));
         otherClients = List.copyOf(Objects.requireNonNullElse(otherClients, List.of()));
+        racks = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(racks, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -88,6 +91,9 @@ public record RunVerdict(
         groups.forEach(group -> lines.add("  " + group.summary()));
         if (!transactions.isEmpty()) {
             lines.add("  " + new GroupTotals("transactions", transactions).summary());
+        }
+        if (!racks.isEmpty()) {
+            lines.add("  " + new GroupTotals("racks", racks).summary());
         }
         otherClients.forEach(client -> lines.add("  " + client.summary()));
         for (Finding finding : findings) {

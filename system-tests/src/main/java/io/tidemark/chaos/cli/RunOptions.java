@@ -48,6 +48,13 @@ final class RunOptions {
     @Option(names = "--brokers", paramLabel = "N", description = "3 to 9 (default: 3).")
     private int brokers = 3;
 
+    @Option(
+            names = "--racks",
+            paramLabel = "N",
+            description =
+                    "Spread brokers and consumers over N racks, so that consumers read from followers (default: none).")
+    private int racks;
+
     @Option(names = "--zookeepers", paramLabel = "M", description = "1, 3 or 5 (default: 3).")
     private int zookeepers = 3;
 
@@ -97,7 +104,7 @@ final class RunOptions {
         require(!otherClients || scenario.isMix(), "--other-clients needs a random mix, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
-        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags);
+        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks);
         Schedule schedule = scenario.schedule(
                         seed, duration == null ? DEFAULT_DURATION : parse(duration), chosenNemeses(), rate, cluster)
                 .withClient(client);

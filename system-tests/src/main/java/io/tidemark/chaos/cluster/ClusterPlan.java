@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  *
  * @param brokerConfigs settings of all brokers that replace the harness's own
  * @param jvmOptions of each broker
+ * @param racks over which the brokers and the consumers are spread; 0 for none
  */
 public record ClusterPlan(
         int brokers,
@@ -22,7 +23,8 @@ public record ClusterPlan(
         NetworkKind network,
         DiskKind disks,
         Map<String, String> brokerConfigs,
-        List<String> jvmOptions) {
+        List<String> jvmOptions,
+        int racks) {
     /** For a JVM that starts often and shares a small machine with many others. */
     public static final String SMALL_JVM = "-Xms96m -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
@@ -61,11 +63,26 @@ public record ClusterPlan(
         if (!List.of(1, 3, 5).contains(zookeepers)) {
             throw new IllegalArgumentException("an ensemble needs 1, 3 or 5 ZooKeeper servers, not " + zookeepers);
         }
+        if (racks < 0 || racks > brokers) {
+            throw new IllegalArgumentException(
+                    "a cluster of " + brokers + " brokers has at most as many racks, not " + racks);
+        }
         brokerConfigs.forEach(ClusterPlan::requireSettable);
         Objects.requireNonNull(network, "network");
         Objects.requireNonNull(disks, "disks");
         brokerConfigs = Collections.unmodifiableMap(new TreeMap<>(brokerConfigs));
         jvmOptions = List.copyOf(jvmOptions);
+    }
+
+    /** Without racks. */
+    public ClusterPlan(
+            int brokers,
+            int zookeepers,
+            NetworkKind network,
+            DiskKind disks,
+            Map<String, String> brokerConfigs,
+            List<String> jvmOptions) {
+        this(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, 0);
     }
 
     /** Throws {@link IllegalArgumentException} unless the user of that name may make this cluster. */
@@ -96,7 +113,7 @@ public record ClusterPlan(
     public ClusterPlan withDefaults(Map<String, String> defaults) {
         Map<String, String> merged = new TreeMap<>(defaults);
         merged.putAll(brokerConfigs);
-        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions);
+        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions, racks);
     }
 
     private static void requireSettable(String key, String value) {

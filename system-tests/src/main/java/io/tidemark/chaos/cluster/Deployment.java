@@ -3,6 +3,7 @@ package io.tidemark.chaos.cluster;
 import io.tidemark.chaos.broker.ChaosBroker;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.network.Network;
 import io.tidemark.model.Endpoint;
 import java.io.File;
@@ -133,6 +134,9 @@ final class Deployment {
         settings.put("log.cleaner.dedupe.buffer.size", "4194304");
         settings.put("log.segment.delete.delay.ms", "5000");
         settings.put("log.scrub.bytes.per.second", "16777216");
+        if (plan.racks() > 0) {
+            settings.put("broker.rack", new Racks(plan.racks()).of(host.id()));
+        }
         settings.putAll(plan.brokerConfigs());
         settings.put("broker.id", Integer.toString(host.id()));
         settings.put("log.dirs", testbed.disks().logDirectory(host).toString());

@@ -2,6 +2,7 @@ package io.tidemark.chaos.libraries;
 
 import io.tidemark.chaos.libraries.Reply.Status;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.cli.support.Pause;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -134,11 +135,18 @@ public final class JavaDriver {
 
     private Consumer<String, String> createConsumer(String group, boolean autoCommit) {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", bootstrap,
-                "group.id", group,
-                "enable.auto.commit", autoCommit,
-                "auto.offset.reset", "earliest",
-                "isolation.level", "read_committed");
+                "bootstrap.servers",
+                bootstrap,
+                "group.id",
+                group,
+                "enable.auto.commit",
+                autoCommit,
+                "auto.offset.reset",
+                "earliest",
+                "client.rack",
+                System.getenv().getOrDefault(Racks.VARIABLE, ""),
+                "isolation.level",
+                "read_committed");
         consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         return consumer;
     }

@@ -5,6 +5,7 @@ import io.tidemark.chaos.model.ClientEvent.Kind;
 import io.tidemark.chaos.model.Library;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.Progress;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.Role;
 import io.tidemark.chaos.model.RunFolder;
@@ -121,8 +122,12 @@ public final class OtherClients implements AutoCloseable {
             List<String> command =
                     new ArrayList<>(installed.command(library, folder.root().resolve("conf")));
             command.addAll(List.of(bootstrap, library.topic()));
-            return new ProcessBuilder(command)
-                    .redirectError(folder.logs().resolve(library + ".out").toFile())
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment()
+                    .put(
+                            Racks.VARIABLE,
+                            Racks.of(recording.info()).of(library.topic().hashCode()));
+            return builder.redirectError(folder.logs().resolve(library + ".out").toFile())
                     .start();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + library, e);

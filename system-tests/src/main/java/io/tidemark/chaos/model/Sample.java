@@ -17,6 +17,9 @@ import java.util.TreeMap;
  */
 public record Sample(
         long timeNanos, int broker, long pid, int controller, List<Partition> partitions, Map<String, Double> metrics) {
+    /** Begins the names of the metrics of bytes to consumers; the values of the labels follow, as in {@code same_follower}. */
+    public static final String RACK_BYTES = "tidemark_rack_bytes_out_";
+
     /** Copies the collections. */
     public Sample {
         partitions = List.copyOf(partitions);

@@ -1,5 +1,6 @@
 package io.tidemark.chaos.observe;
 
+import io.tidemark.chaos.model.Sample;
 import io.tidemark.model.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,7 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -18,6 +20,10 @@ final class MetricsPage {
     private static final Pattern KEPT = Pattern.compile(
             "^(tidemark_(?:(?:replica|controller|zk|purgatory|cleaner)_\\w+|log_corrupt_partitions|connections)"
                     + "|process_open_fds|jvm_memory_used_bytes)(?:\\{.*})? (-?\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)$",
+            Pattern.MULTILINE);
+
+    private static final Pattern RACK_BYTES = Pattern.compile(
+            "^tidemark_rack_bytes_out_total\\{.*consumer_rack=\"(\\w+)\".*role=\"(\\w+)\".*} (\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)$",
             Pattern.MULTILINE);
 
     private MetricsPage() {}
@@ -37,10 +43,17 @@ final class MetricsPage {
         }
     }
 
-    /** Each metric summed over its labels. */
+    /** Each metric summed over its labels, except that of bytes by rack. */
     static Map<String, Double> parse(String page) {
-        return KEPT.matcher(page)
+        Map<String, Double> kept = KEPT.matcher(page)
                 .results()
-                .collect(Collectors.toMap(line -> line.group(1), line -> Double.valueOf(line.group(2)), Double::sum));
+                .collect(Collectors.toMap(
+                        line -> line.group(1), line -> Double.valueOf(line.group(2)), Double::sum, TreeMap::new));
+        RACK_BYTES
+                .matcher(page)
+                .results()
+                .forEach(line -> kept.put(
+                        Sample.RACK_BYTES + line.group(1) + "_" + line.group(2), Double.valueOf(line.group(3))));
+        return kept;
     }
 }

@@ -130,6 +130,9 @@ public final class Report {
         if (!verdict.transactions().isEmpty()) {
             counts("Transactions", verdict.transactions());
         }
+        if (!verdict.racks().isEmpty()) {
+            counts("Racks", verdict.racks());
+        }
         if (!verdict.otherClients().isEmpty()) {
             otherClients();
         }

@@ -4,6 +4,7 @@ import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.WorkloadPlan;
 import java.util.List;
@@ -102,6 +103,9 @@ public record Schedule(
         Map<String, String> settings = new TreeMap<>(cluster.brokerConfigs());
         settings.put("brokers", Integer.toString(cluster.brokers()));
         settings.put("zookeepers", Integer.toString(cluster.zookeepers()));
+        if (cluster.racks() > 0) {
+            settings.put(Racks.SETTING, Integer.toString(cluster.racks()));
+        }
         settings.put("network", cluster.network().name().toLowerCase(Locale.ROOT));
         settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));
         settings.put("client", client.name().toLowerCase(Locale.ROOT));

@@ -27,8 +27,11 @@ interface ConsumerClient extends AutoCloseable {
     /** @param truncated for each partition whose log was truncated below the position, the first offset known to be gone */
     record Failure(String error, Map<TopicPartition, Long> truncated) implements Polled {}
 
-    static ConsumerClient open(ClientKind client, List<Endpoint> bootstrap) {
-        return client == ClientKind.KAFKA ? KafkaConsumerClient.open(bootstrap) : new NativeConsumerClient(bootstrap);
+    /** @param rack empty to read from leaders */
+    static ConsumerClient open(ClientKind client, List<Endpoint> bootstrap, String rack) {
+        return client == ClientKind.KAFKA
+                ? KafkaConsumerClient.open(bootstrap, rack)
+                : new NativeConsumerClient(bootstrap, rack);
     }
 
     /** Replaces the assignment; each partition is read from its offset. */

@@ -35,9 +35,11 @@ final class KafkaConsumerClient implements ConsumerClient {
         this.consumer = consumer;
     }
 
-    static ConsumerClient open(List<Endpoint> bootstrap) {
+    static ConsumerClient open(List<Endpoint> bootstrap, String rack) {
         return new KafkaConsumerClient(new KafkaConsumer<>(
-                KafkaSettings.consumer(bootstrap), new ByteBufferDeserializer(), new ByteBufferDeserializer()));
+                KafkaSettings.inRack(KafkaSettings.consumer(bootstrap), rack),
+                new ByteBufferDeserializer(),
+                new ByteBufferDeserializer()));
     }
 
     @Override

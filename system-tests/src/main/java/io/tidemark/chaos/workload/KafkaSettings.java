@@ -47,6 +47,13 @@ final class KafkaSettings {
         return settings;
     }
 
+    /** A copy for a consumer in that rack, which may be empty. */
+    static Map<String, Object> inRack(Map<String, Object> settings, String rack) {
+        Map<String, Object> placed = new TreeMap<>(settings);
+        placed.put("client.rack", rack);
+        return placed;
+    }
+
     static Map<String, Object> member(List<Endpoint> bootstrap, String group, GroupPlan.MemberKind kind) {
         Map<String, Object> settings = consumer(bootstrap);
         settings.put("group.id", group);

@@ -5,6 +5,7 @@ import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.GroupPlan.MemberKind;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.cli.support.Pause;
@@ -45,10 +46,12 @@ public final class MemberMain {
         journal =
                 new GroupJournal(folder.groupJournal(name), settings.group(), new SystemClock(), settings.startNanos());
         partitions = plan.partitions();
+        String rack = Racks.of(folder.run()).of(name.hashCode());
         client = settings.kind() == MemberKind.NATIVE
-                ? new NativeMemberClient(settings.bootstrap(), settings.group(), plan.topics(), this::changed)
+                ? new NativeMemberClient(settings.bootstrap(), rack, settings.group(), plan.topics(), this::changed)
                 : new KafkaMemberClient(
-                        KafkaSettings.member(settings.bootstrap(), settings.group(), settings.kind()),
+                        KafkaSettings.inRack(
+                                KafkaSettings.member(settings.bootstrap(), settings.group(), settings.kind()), rack),
                         plan.topics(),
                         this::changed);
     }

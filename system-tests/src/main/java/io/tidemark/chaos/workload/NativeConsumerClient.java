@@ -19,8 +19,8 @@ final class NativeConsumerClient implements ConsumerClient {
     private final Consumer consumer;
     private List<TopicPartition> assigned = List.of();
 
-    NativeConsumerClient(List<Endpoint> bootstrap) {
-        consumer = Tidemark.consumer(config(bootstrap));
+    NativeConsumerClient(List<Endpoint> bootstrap, String rack) {
+        consumer = Tidemark.consumer(config(bootstrap).withRack(rack));
     }
 
     static ConsumerConfig config(List<Endpoint> bootstrap) {

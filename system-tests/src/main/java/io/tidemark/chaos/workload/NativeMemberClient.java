@@ -18,8 +18,8 @@ import java.util.SortedSet;
 final class NativeMemberClient implements MemberClient {
     private final Consumer consumer;
 
-    NativeMemberClient(List<Endpoint> bootstrap, String group, List<String> topics, Listener listener) {
-        consumer = Tidemark.consumer(NativeConsumerClient.config(bootstrap));
+    NativeMemberClient(List<Endpoint> bootstrap, String rack, String group, List<String> topics, Listener listener) {
+        consumer = Tidemark.consumer(NativeConsumerClient.config(bootstrap).withRack(rack));
         GroupConfig config =
                 GroupConfig.of(group).withoutAutoCommit().withRebalanceTimeout(GroupPlan.REBALANCE_TIMEOUT);
         consumer.subscribe(config, topics, new RebalanceListener() {

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.GroupEvent.Delivery;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.TxnEvent;
 import io.tidemark.chaos.model.TxnEvent.TxnType;
@@ -46,7 +47,9 @@ public final class TxnReader implements Runnable {
         this.stop = stop;
         this.partitions = partitions(recording);
         this.next = new long[partitions.size()];
-        this.consumer = open(KafkaSettings.committedReader(bootstrap));
+        this.consumer = open(KafkaSettings.inRack(
+                KafkaSettings.committedReader(bootstrap),
+                Racks.of(recording.info()).of(name.hashCode())));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tidemark.chaos.workload;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.TxnPlan;
@@ -133,7 +134,7 @@ public final class Workload implements AutoCloseable {
         finishLoad();
         beforeFinalRead.run();
         try (RecordingConsumer last =
-                new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap), ledger, Consumers.CORRECT)) {
+                new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap, ""), ledger, Consumers.CORRECT)) {
             guarded(new FinalRead(recording, ledger, last)::run).run();
         }
     }
@@ -200,12 +201,13 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /** Each asks another broker first. */
+    /** Each asks another broker first, and is in another rack. */
     private RecordingConsumer newConsumer(Consumers behaviour) {
         List<Endpoint> rotated = new ArrayList<>(bootstrap);
         Collections.rotate(rotated, consumers.size());
+        String rack = Racks.of(recording.info()).of(consumers.size());
         RecordingConsumer consumer =
-                new RecordingConsumer(() -> ConsumerClient.open(client, rotated), ledger, behaviour);
+                new RecordingConsumer(() -> ConsumerClient.open(client, rotated, rack), ledger, behaviour);
         consumers.add(consumer);
         return consumer;
     }

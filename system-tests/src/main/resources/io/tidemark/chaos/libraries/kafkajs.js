@@ -78,7 +78,7 @@ class Role {
   }
 
   async subscribe(groupId, autoCommit = true) {
-    const consumer = (this.client = kafka().consumer({ groupId }))
+    const consumer = (this.client = kafka().consumer({ groupId, rackId: process.env.CHAOS_RACK ?? '' }))
     consumer.on(consumer.events.CRASH, ({ payload }) => {
       if (!payload.restart && this.client === consumer) this.crash = payload.error
     })

@@ -117,7 +117,8 @@ class Role:
 
 def consumer(group, auto_commit):
     return Consumer(
-        {"bootstrap.servers": BOOTSTRAP, "group.id": group, "enable.auto.commit": auto_commit, "auto.offset.reset": "earliest"}
+        {"bootstrap.servers": BOOTSTRAP, "group.id": group, "enable.auto.commit": auto_commit, "auto.offset.reset": "earliest",
+         "client.rack": os.environ.get("CHAOS_RACK", "")}
     )
 
 

@@ -79,6 +79,7 @@ final class AvailabilityTest {
                 List.of(outages),
                 List.of(),
                 Map.of(),
-                List.of());
+                List.of(),
+                Map.of());
     }
 }
