@@ -52,7 +52,10 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
         admitCommit(request);
     }
 
-    /** Whether a commit without a topic id was probably meant for a deleted topic that had the name of {@code current}'s. */
+    /**
+     * Whether a commit was probably meant for a deleted topic that had the name of {@code current}'s. Its topic id does not prove otherwise:
+     * Java's consumer takes that from its latest metadata, not from its assignment.
+     */
     boolean isForDeletedTopic(CommitOffsets request, PartitionId current) {
         return false;
     }

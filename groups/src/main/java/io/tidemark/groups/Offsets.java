@@ -58,8 +58,7 @@ final class Offsets {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION);
             } else if (commit.topicId() != null && !topic.id().equals(commit.topicId())) {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_ID);
-            } else if (commit.topicId() == null
-                    && group.isForDeletedTopic(request, new PartitionId(topic.id(), partition.partition()))) {
+            } else if (group.isForDeletedTopic(request, new PartitionId(topic.id(), partition.partition()))) {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION);
             } else if (commit.metadata().getBytes(StandardCharsets.UTF_8).length
                     > shard.settings.maxOffsetMetadataBytes()) {

@@ -24,8 +24,11 @@ import io.tidemark.groups.Response.Assigned;
 import io.tidemark.groups.Response.ConsumerDescription;
 import io.tidemark.groups.Response.Left;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -186,6 +189,20 @@ final class ConsumerGroupTest {
         assertThat(shard.commit(GROUP, A, 1, 0, 5)).isEqualTo(GroupError.STALE_MEMBER_EPOCH);
         assertThat(shard.offsets(GROUP)).isEmpty();
         assertThat(shard.commit(GROUP, A, 2, 0, 1)).isEqualTo(GroupError.NONE);
+    }
+
+    @Test
+    void shouldNotTrustTheIdOfANamesakeInTheCommitOfAMemberThatHoldsTheDeletedTopic() {
+        beat(A, 0, orders());
+        TopicId namesake = new TopicId(9, 9);
+        shard.changeTopics(topics(namesake, 4));
+        TopicPartition partition = new TopicPartition("orders", 0);
+        var offsets = new TreeMap<>(Map.of(partition, new GroupEvent.Commit(5, 0, "", namesake)));
+
+        assertThat(shard.send(t -> new GroupEvent.CommitOffsets(t, GROUP, A, 1, offsets)))
+                .isEqualTo(new Response.PartitionResults(
+                        new TreeMap<>(Map.of(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION))));
+        assertThat(shard.offsets(GROUP)).isEmpty();
     }
 
     @Test

@@ -258,8 +258,29 @@ final class KafkaGroupsIT {
 
             assertThat(tool.run("--delete --group @")).contains("successful");
             assertThat(tool.run("--list")).doesNotContain(group);
+            assertThat(tool.run("--describe --group @")).contains("does not exist");
             assertThat(committed(group)).isEmpty();
         }
+    }
+
+    /** This member and the producer name the topic by its id, and both outlive it. */
+    @Test
+    void shouldContinueFromTheStartOfATopicThatIsCreatedAgain() throws Exception {
+        String group = create("again");
+        produce(group);
+        produce(group);
+        Member member = java(Clients.NEWEST, "uniform", group, "reader", group);
+        awaitCommitted(group, 2);
+
+        admin.deleteTopics(List.of(group)).all().get();
+        eventually(() -> assertThat(describe(group).members())
+                .singleElement()
+                .matches(each -> each.assignment().topicPartitions().isEmpty()));
+        eventually(() -> create(group));
+        produce(group);
+
+        awaitRecords(member, at(0, ALL), at(1, ALL), at(0, ALL));
+        awaitCommitted(group, 1);
     }
 
     private interface Tool {

@@ -42,7 +42,10 @@ final class KafkaTools implements AutoCloseable {
      * @param arguments separated by spaces
      */
     Program run(String tool, String arguments) {
-        List<String> words = List.of(("--bootstrap-server " + bootstrap + " " + arguments).split(" "));
+        String server = "--bootstrap-server " + bootstrap;
+        // There the option belongs to the subcommand.
+        String line = tool.equals("ClusterTool") ? arguments + " " + server : server + " " + arguments;
+        List<String> words = List.of(line.split(" "));
         PrintStream realOut = System.out;
         PrintStream realErr = System.err;
         ClassLoader realLoader = Thread.currentThread().getContextClassLoader();

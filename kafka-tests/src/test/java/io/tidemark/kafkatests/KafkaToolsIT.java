@@ -83,6 +83,9 @@ final class KafkaToolsIT {
         run("TopicCommand", "--alter --partitions 3" + topic);
         eventually(() -> assertThat(run("TopicCommand", "--describe" + topic))
                 .contains("PartitionCount: 3", "ReplicationFactor: 3", "retention.ms=5000", "Partition: 2"));
+        eventually(() -> assertThat(run("TopicCommand", "--describe --partition-size-limit-per-response 1" + topic))
+                .containsSubsequence("PartitionCount: 3", "Partition: 0", "Partition: 1", "Partition: 2", "Elr: ")
+                .doesNotContain("N/A"));
 
         run("TopicCommand", "--delete" + topic);
         run("TopicCommand", "--create --replica-assignment 2:1" + topic);
@@ -217,6 +220,25 @@ final class KafkaToolsIT {
         assertThat(run("LeaderElectionCommand", election)).contains("Valid replica already elected");
         assertThat(run("LeaderElectionCommand", "--election-type unclean --all-topic-partitions"))
                 .isEmpty();
+    }
+
+    @Test
+    void shouldKeepTheReplicationFactorIfAskedTo() throws Exception {
+        create("factor", 1, 2);
+        String execute = "--execute --disallow-replication-factor-change ";
+
+        Program refused = tools.run("ReassignPartitionsCommand", execute + plan("factor", 3));
+        assertThat(refused.out() + refused.err()).contains("replication factor from 2 to 1");
+        run("ReassignPartitionsCommand", execute + plan("factor", 3, 2));
+
+        eventually(() -> assertThat(replicas("factor")).containsExactly(3, 2));
+    }
+
+    @Test
+    void shouldListTheBrokers() {
+        assertThat(run("ClusterTool", "list-endpoints --include-fenced-brokers").lines())
+                .filteredOn(line -> line.matches("[123] +127.0.0.1 +\\d+ .* unfenced .*"))
+                .hasSize(3);
     }
 
     @Test

@@ -231,6 +231,12 @@ final class KafkaTransactionsIT {
             assertThat(transactions(tools, "list"))
                     .containsPattern(id + "\\s+" + open.coordinatorId() + "\\s+" + producerId + "Ongoing");
             assertThat(transactions(tools, "list --duration-filter 600000")).doesNotContain(id);
+            if (version.equals(Clients.NEWEST)) {
+                assertThat(transactions(tools, "list --transactional-id-pattern tool-\\d"))
+                        .contains(id);
+                assertThat(transactions(tools, "list --transactional-id-pattern tool"))
+                        .doesNotContain(id);
+            }
             assertThat(transactions(tools, "describe --transactional-id " + id))
                     .containsPattern(producerId + "0\\s+Ongoing\\s+60000\\s+\\d{13}\\s+\\d+\\s+" + partition);
             assertThat(transactions(tools, "describe-producers" + where))

@@ -46,6 +46,10 @@ final class ScriptRun implements AutoCloseable {
             ApiKeys.CREATE_ACLS,
             ApiKeys.DELETE_ACLS,
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
+    /** From these versions on, the id stands in for the field {@code name}. */
+    private static final Map<ApiKeys, Integer> FIRST_WITH_IDS = Map.of(
+            ApiKeys.PRODUCE, 13, ApiKeys.OFFSET_COMMIT, 10, ApiKeys.OFFSET_FETCH, 10, ApiKeys.TXN_OFFSET_COMMIT, 6);
+
     private static final Pattern TIME = Pattern.compile("\"T([-+]\\d+)\"");
     private static final Pattern PLACEHOLDER = Pattern.compile("\"@(\\w+)\"");
     private static final Uuid UNKNOWN_ID = new Uuid(7, 7);
@@ -55,10 +59,10 @@ final class ScriptRun implements AutoCloseable {
     private final RawClient client;
     private final long startMs;
     private final ObjectMapper binder;
-    /** The last id of each topic that was looked up, also after its deletion. */
+    /** The last id of each topic that was looked up, also after its deletion; under NAME~ the one before. */
     private final Map<String, Uuid> ids = new HashMap<>();
 
-    /** What the placeholders of groups, transactions and fetch sessions stand for, as JSON. */
+    /** What the placeholders of the cluster, groups, transactions and fetch sessions stand for, as JSON. */
     private final Map<String, String> placeholders = new HashMap<>();
 
     private boolean changed;
@@ -99,6 +103,10 @@ final class ScriptRun implements AutoCloseable {
             request.findParents("topic")
                     .forEach(topic -> ((ObjectNode) topic).putIfAbsent("topicId", topic.get("topic")));
         }
+        if (version >= FIRST_WITH_IDS.getOrDefault(step.api(), Integer.MAX_VALUE)) {
+            request.findParents("name")
+                    .forEach(topic -> ((ObjectNode) topic).putIfAbsent("topicId", topic.get("name")));
+        }
         ApiMessage message = bind(step.api(), request.toString());
         Outcomes outcomes = new Outcomes(step.api(), address, prefix, startMs, ids);
         if (step.eventually()) {
@@ -112,6 +120,9 @@ final class ScriptRun implements AutoCloseable {
         noteMember(outcome);
         if (outcome.path("sessionId").asInt() > 0) {
             placeholders.put("session", outcome.get("sessionId").toString());
+        }
+        if (step.api() == ApiKeys.DESCRIBE_CLUSTER) {
+            placeholders.putIfAbsent("cluster", outcome.get("clusterId").toString());
         }
         if (request.path("maxWaitMs").asInt() > 0) {
             // Kafka's timer has a resolution of a millisecond.
@@ -184,7 +195,11 @@ final class ScriptRun implements AutoCloseable {
         JsonNode found = call(ApiKeys.METADATA, 12, "{allowAutoTopicCreation:false, topics:{name:'" + topic + "'}}")
                 .at("/topics/0");
         if (found.get("errorCode").asInt() == 0) {
-            ids.put(topic, Uuid.fromString(found.get("topicId").asText()));
+            Uuid id = Uuid.fromString(found.get("topicId").asText());
+            Uuid before = ids.put(topic, id);
+            if (before != null && !before.equals(id)) {
+                ids.put(topic + "~", before);
+            }
         }
         return topic.equals("zero") ? Uuid.ZERO_UUID : ids.getOrDefault(topic, UNKNOWN_ID);
     }

@@ -110,6 +110,16 @@ public final class WireReader {
         return elements(fields, true);
     }
 
+    /** Reads one structure that may be null, and skips its tagged fields. */
+    public <T> @Nullable T nullableStruct(Function<WireReader, T> fields) {
+        if (int8() < 0) {
+            return null;
+        }
+        T value = fields.apply(this);
+        skipTags();
+        return value;
+    }
+
     void skipTags() {
         if (!flexible) {
             return;

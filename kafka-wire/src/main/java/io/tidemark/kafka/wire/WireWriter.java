@@ -64,6 +64,11 @@ public final class WireWriter {
         return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
     }
 
+    /** Writes a topic's id from version {@code firstWithId} on, and its name before. */
+    public WireWriter topic(String name, UUID id, int firstWithId) {
+        return since(firstWithId) ? uuid(id) : string(name);
+    }
+
     public WireWriter error(KafkaError error) {
         return int16(error.code());
     }

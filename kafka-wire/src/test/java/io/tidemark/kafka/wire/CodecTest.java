@@ -37,33 +37,34 @@ final class CodecTest {
                         .map(api -> api + " " + api.minAdvertisedVersion() + "-" + api.maxVersion())
                         .collect(Collectors.joining(", ")))
                 .isEqualTo("""
-                        ApiVersions 0-4, Metadata 0-13, Produce 0-12, Fetch 4-16, ListOffsets 1-7, \
-                        OffsetForLeaderEpoch 2-4, InitProducerId 0-5, DescribeCluster 0-1, FindCoordinator 0-4, \
+                        ApiVersions 0-5, Metadata 0-13, DescribeTopicPartitions 0-0, \
+                        Produce 0-13, Fetch 4-16, ListOffsets 1-7, \
+                        OffsetForLeaderEpoch 2-4, InitProducerId 0-5, DescribeCluster 0-2, FindCoordinator 0-4, \
                         CreateTopics 2-7, DeleteTopics 1-6, CreatePartitions 0-3, DeleteRecords 0-2, \
                         DescribeConfigs 1-4, AlterConfigs 0-2, IncrementalAlterConfigs 0-1, DescribeLogDirs 1-4, \
-                        ElectLeaders 0-2, AlterPartitionReassignments 0-0, ListPartitionReassignments 0-0, \
+                        ElectLeaders 0-2, AlterPartitionReassignments 0-1, ListPartitionReassignments 0-0, \
                         DescribeAcls 1-3, CreateAcls 1-3, DeleteAcls 1-3, SaslHandshake 0-1, SaslAuthenticate 0-2, \
                         DescribeClientQuotas 0-1, AlterClientQuotas 0-1, \
                         DescribeUserScramCredentials 0-0, AlterUserScramCredentials 0-0, \
-                        OffsetCommit 2-9, OffsetFetch 1-9, JoinGroup 0-9, SyncGroup 0-5, Heartbeat 0-4, \
-                        LeaveGroup 0-5, DescribeGroups 0-5, ListGroups 0-5, DeleteGroups 0-2, OffsetDelete 0-0, \
+                        OffsetCommit 2-10, OffsetFetch 1-10, JoinGroup 0-9, SyncGroup 0-5, Heartbeat 0-4, \
+                        LeaveGroup 0-5, DescribeGroups 0-6, ListGroups 0-5, DeleteGroups 0-2, OffsetDelete 0-0, \
                         ConsumerGroupHeartbeat 0-1, ConsumerGroupDescribe 0-1, AddPartitionsToTxn 0-3, \
-                        AddOffsetsToTxn 0-4, EndTxn 0-5, TxnOffsetCommit 0-5, WriteTxnMarkers 1-1, \
-                        DescribeProducers 0-0, DescribeTransactions 0-0, ListTransactions 0-1""");
+                        AddOffsetsToTxn 0-4, EndTxn 0-5, TxnOffsetCommit 0-6, WriteTxnMarkers 1-1, \
+                        DescribeProducers 0-0, DescribeTransactions 0-0, ListTransactions 0-2""");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 13})
+    @ValueSource(ints = {2, 14})
     void shouldRefuseOtherVersions(int version) {
         assertThatThrownBy(() -> ProduceMessages.API.readRequest(ByteBuffer.allocate(100), version))
                 .isInstanceOf(MalformedRequestException.class)
-                .hasMessage("Produce version " + version + " is not supported, only 3 to 12");
+                .hasMessage("Produce version " + version + " is not supported, only 3 to 13");
     }
 
     @Test
     void shouldRefuseANewerApiVersionsInTheLayoutOfVersionZero() {
         assertThat(Frames.join(ApiVersionsMessages.writeUnsupportedVersion(7)))
-                .isEqualTo(hex("00000010 00000007 0023 00000001 0012 0000 0004"));
+                .isEqualTo(hex("00000010 00000007 0023 00000001 0012 0000 0005"));
     }
 
     /** Each is the body of an ApiVersions of version 3, with the header's tags in front. */

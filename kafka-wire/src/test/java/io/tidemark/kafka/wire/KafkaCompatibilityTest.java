@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
@@ -178,6 +179,11 @@ final class KafkaCompatibilityTest {
         }
         // In a request, the components that this version lacks must have Kafka's defaults.
         for (String name : isRequest ? ours.keySet() : fields.keySet()) {
+            if (kafkas instanceof OffsetFetchRequestData.OffsetFetchRequestTopic && name.equals("topicId")) {
+                // Before version 8 Kafka has another class for a topic, without an id.
+                same(path + "." + name, ours.get(name), new UUID(0, 0));
+                continue;
+            }
             Object value = kafkas.getClass().getMethod(name).invoke(kafkas);
             compare(path + "." + name, ours.get(name), value, fields.getOrDefault(name, new Schema()));
         }

@@ -1,6 +1,7 @@
 package io.tidemark.replication.produce;
 
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
@@ -51,7 +52,14 @@ final class RefusedBatches {
     /** The keys of {@link #refusals}, refused longest ago first. Guarded by this. */
     private final Set<Key> byAge = new LinkedHashSet<>();
 
-    record Key(TopicPartition partition, long producerId) {}
+    /** A request by topic id is remembered without the name, which this broker may not know yet. */
+    record Key(String topic, @Nullable TopicId topicId, int partition, long producerId) {
+        static Key of(Produce.Part part, long producerId) {
+            TopicPartition partition = part.partition();
+            return new Key(
+                    part.topicId() == null ? partition.topic() : "", part.topicId(), partition.partition(), producerId);
+        }
+    }
 
     /** A batch's place among those of its producer in a partition. */
     record Batch(Key key, short epoch, int sequence) {
@@ -74,10 +82,7 @@ final class RefusedBatches {
                 RecordBatch header =
                         RecordBatch.at(part.batches(), part.batches().position());
                 return header.hasProducerId()
-                        ? new Batch(
-                                new Key(part.partition(), header.producerId()),
-                                header.producerEpoch(),
-                                header.baseSequence())
+                        ? new Batch(Key.of(part, header.producerId()), header.producerEpoch(), header.baseSequence())
                         : null;
             } catch (InvalidBatchException e) {
                 return null;

@@ -66,6 +66,16 @@ final class RefusedBatchesTest {
         assertThat(written()).containsExactly(40, 41, 42);
     }
 
+    // Fails if: a batch by topic id is remembered under a name, which a broker that lacks the topic does not have
+    @Test
+    void shouldDelayABatchBehindOneThatCameBeforeItsTopicIdWasKnown() {
+        assertThat(sendById(new TopicPartition("?", 0), 0)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
+        assertThat(sendById(P0, 1)).isEqualTo(NOT_ENOUGH_REPLICAS);
+        assertThat(List.of(sendById(P0, 0), sendById(P0, 1))).containsOnly(NONE);
+        assertThat(written()).containsExactly(0, 1);
+    }
+
     @Test
     void shouldDelayNoOtherProducerPartitionOrEpoch() {
         broker.add(logs.open(P1));
@@ -250,6 +260,12 @@ final class RefusedBatchesTest {
         return result.error();
     }
 
+    private ErrorCode sendById(TopicPartition partition, int sequence) {
+        var part = new Produce.Part(partition, -1, batch(PRODUCER, 0, sequence), TestLogs.TOPIC_ID);
+        broker.produce(new Produce.Request(Acks.ALL, 1_000, List.of(part), Produce.Origin.KAFKA), responses);
+        return responses.remove(0).get(0).error();
+    }
+
     private void start(TopicPartition partition, ByteBuffer batch) {
         List<Produce.Part> parts = List.of(new Produce.Part(partition, -1, batch));
         broker.produce(new Produce.Request(Acks.ALL, 1_000, parts, Produce.Origin.KAFKA), responses);
@@ -266,6 +282,6 @@ final class RefusedBatchesTest {
     }
 
     private static RefusedBatches.Batch place(long producerId, int sequence) {
-        return new RefusedBatches.Batch(new RefusedBatches.Key(P0, producerId), (short) 0, sequence);
+        return new RefusedBatches.Batch(new RefusedBatches.Key("t", null, 0, producerId), (short) 0, sequence);
     }
 }

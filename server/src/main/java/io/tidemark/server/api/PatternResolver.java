@@ -202,9 +202,6 @@ final class PatternResolver {
             return new Outcome(new ResolvedPattern(regex, TopicPattern.select(regex, visible), viewer(caller)), null);
         } catch (IllegalArgumentException e) {
             return failed(GroupError.INVALID_REGULAR_EXPRESSION, String.valueOf(e.getMessage()));
-        } catch (StackOverflowError e) {
-            // RE2/J compiles and matches recursively.
-            return failed(GroupError.INVALID_REGULAR_EXPRESSION, "the pattern is nested too deeply");
         }
     }
 

@@ -3,9 +3,12 @@ package io.tidemark.server.api;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,8 +21,21 @@ public final class ProduceApi {
 
     private final ProducePort handler;
     private final ProducerIdSource producerIds;
+    private final Refusals refusals;
 
+    /** {@code ProduceHandler::onRefused}. */
+    @FunctionalInterface
+    public interface Refusals {
+        void onRefused(Produce.Origin origin, Produce.Part part, ErrorCode error);
+    }
+
+    /** For a handler that keeps no record of refused batches. */
     public ProduceApi(ProducePort handler, ProducerIdSource producerIds) {
+        this(handler, producerIds, (origin, part, error) -> {});
+    }
+
+    public ProduceApi(ProducePort handler, ProducerIdSource producerIds, Refusals refusals) {
+        this.refusals = refusals;
         this.handler = handler;
         this.producerIds = producerIds;
     }
@@ -65,6 +81,18 @@ public final class ProduceApi {
     /** The error for a part that a transport cannot decode. A missing right takes precedence over {@code malformed}. */
     public PartError refuse(Caller caller, String topic, PartError malformed) {
         return Objects.requireNonNullElse(PartError.unauthorized(caller, Access.Operation.WRITE, topic), malformed);
+    }
+
+    /**
+     * Notes that a Kafka client's batch was refused because this broker does not know its topic id. If the topic arrives next, the batches
+     * in flight behind it must not overtake it. Does nothing unless the caller {@linkplain Caller#mayHaveProducerId may have a producer id}.
+     */
+    public void onUnknownTopicId(Caller caller, TopicId id, int index, ByteBuffer batches) {
+        if (index >= 0 && caller.mayHaveProducerId()) {
+            // A part that has an id is remembered by that, so any name will do.
+            var part = new Produce.Part(new TopicPartition("?", index), -1, batches, id);
+            refusals.onRefused(Produce.Origin.KAFKA, part, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        }
     }
 
     /** Needs {@link Caller#mayHaveProducerId}. {@code callback} is called exactly once, on any thread. */

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 
-/** Matches a client's regular expression (RE2 syntax) against whole topic names, in bounded time and memory. Pure. */
+/** Matches a client's regular expression (RE2 syntax) against whole names of topics or transactional ids, in bounded time and memory. Pure. */
 final class TopicPattern {
     static final int MAX_LENGTH = 4096;
     static final int MAX_INSTRUCTIONS = 5000;
@@ -22,15 +22,22 @@ final class TopicPattern {
     private TopicPattern() {}
 
     /** Throws {@link IllegalArgumentException}, with a message that does not quote the expression. */
-    static SortedSet<String> select(String regex, Collection<String> topics) {
+    static SortedSet<String> select(String regex, Collection<String> names) {
+        try {
+            return match(regex, names);
+        } catch (StackOverflowError e) {
+            // RE2/J compiles and matches recursively.
+            throw new IllegalArgumentException("the pattern is nested too deeply", e);
+        }
+    }
+
+    private static SortedSet<String> match(String regex, Collection<String> names) {
         Pattern pattern = compile(regex);
         require(
-                pattern.programSize()
-                                * topics.stream().mapToLong(String::length).sum()
-                        <= MAX_STEPS,
-                "is too complex for " + topics.size() + " topics");
+                pattern.programSize() * names.stream().mapToLong(String::length).sum() <= MAX_STEPS,
+                "is too complex for " + names.size() + " names");
         return Collections.unmodifiableSortedSet(
-                new TreeSet<>(topics.stream().filter(pattern::matches).toList()));
+                new TreeSet<>(names.stream().filter(pattern::matches).toList()));
     }
 
     private static Pattern compile(String regex) {

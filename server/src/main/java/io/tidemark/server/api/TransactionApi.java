@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,8 +36,16 @@ import java.util.stream.Stream;
 public final class TransactionApi {
     private final TxnService service;
     private final Supplier<ClusterView> view;
+    private final TxnIdPatterns patterns;
 
+    /** Matches patterns on the thread that completes the list. */
     public TransactionApi(TxnService service, Supplier<ClusterView> view) {
+        this(service, view, Runnable::run);
+    }
+
+    /** @param patternWorker matches patterns against all transactional ids, which can take long */
+    public TransactionApi(TxnService service, Supplier<ClusterView> view, Executor patternWorker) {
+        this.patterns = new TxnIdPatterns(patternWorker);
         this.service = service;
         this.view = view;
     }
@@ -111,6 +120,17 @@ public final class TransactionApi {
         service.coordinator().list(all -> {
             TxnResponse shown = visible(caller, all);
             callback.accept(shown, countOpen(shown) < countOpen(all));
+        });
+    }
+
+    /** Lists those ids that the caller may describe and that match as a whole. A pattern that is not valid RE2 gets INVALID_REQUEST. */
+    public void list(Caller caller, String regex, Consumer<TxnResponse> callback) {
+        list(caller, (response, hidesOpen) -> {
+            if (response instanceof TxnResponse.Listed listed && !regex.isEmpty()) {
+                patterns.filter(caller, regex, listed.transactions(), callback);
+            } else {
+                callback.accept(response);
+            }
         });
     }
 

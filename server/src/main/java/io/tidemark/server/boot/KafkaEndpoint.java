@@ -12,6 +12,7 @@ import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.broker.RequestLayer;
+import io.tidemark.server.kafka.BrokerIdentity;
 import io.tidemark.server.kafka.Disconnects;
 import io.tidemark.server.kafka.KafkaContext;
 import io.tidemark.server.kafka.KafkaLimits;
@@ -99,6 +100,7 @@ final class KafkaEndpoint {
         return new KafkaContext(
                 new Routes(
                         routes(requests),
+                        new BrokerIdentity(components.broker().identity().clusterId(), config.brokerId()),
                         api.transactions()::isEnabled,
                         components.broker().metadata()::pendingPush),
                 limits,

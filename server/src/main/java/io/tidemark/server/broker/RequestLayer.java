@@ -67,7 +67,8 @@ public final class RequestLayer {
         api = new BrokerApi(
                 new ProduceApi(
                         context.observer().meteredProduces(broker.transactions()::produce),
-                        broker.producerIds()::allocate),
+                        broker.producerIds()::allocate,
+                        broker.replication().produces()::onRefused),
                 fetchApi(),
                 new OffsetsApi(OffsetsPort.of(replicas), timeSearches, EpochEndsPort.of(replicas)),
                 metadataApi(ports),
@@ -77,7 +78,7 @@ public final class RequestLayer {
                 new QuotaApi(ports.quotas(), throttling()::usage),
                 groupApi(),
                 new LagApi(broker.groups(), ports.lags()),
-                new TransactionApi(broker.transactions(), context.metadata()::view),
+                new TransactionApi(broker.transactions(), context.metadata()::view, patternWorker),
                 new HealthApi(context.health()::findings));
     }
 

@@ -62,7 +62,8 @@ final class NeededLeaderships {
         if (request instanceof ProduceMessages.Request produce) {
             return produce.topicData().stream()
                     .anyMatch(topic -> topic.partitionData().stream()
-                            .anyMatch(each -> push.takesOver(topic.name(), each.index())));
+                            .anyMatch(each -> push.takesOver(topic.name(), each.index())
+                                    || push.takesOver(TopicId.of(topic.topicId()), each.index())));
         } else if (request instanceof FetchMessages.Request fetch) {
             return fetch.topics().stream()
                     .anyMatch(topic -> topic.partitions().stream()

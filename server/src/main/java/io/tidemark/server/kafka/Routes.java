@@ -6,7 +6,6 @@ import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
 import io.tidemark.kafka.wire.messages.ApiVersionsMessages.ApiVersion;
 import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
 import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
-import io.tidemark.model.ErrorCode;
 import io.tidemark.server.metadata.PendingPush;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +30,11 @@ public final class Routes {
     private final Supplier<PendingPush> pushes;
 
     /** Throws {@link IllegalArgumentException} if an API has two routes. */
-    public Routes(List<Route<?, ?>> routes, BooleanSupplier hasTransactions, Supplier<PendingPush> pushes) {
+    public Routes(
+            List<Route<?, ?>> routes,
+            BrokerIdentity self,
+            BooleanSupplier hasTransactions,
+            Supplier<PendingPush> pushes) {
         this.pushes = pushes;
         for (Route<?, ?> route : routes) {
             if (BUILT_IN.contains(route.api()) || byKey.put(route.api().key(), route) != null) {
@@ -53,8 +56,8 @@ public final class Routes {
                 ApiVersionsMessages.API.key(),
                 Route.of(
                         ApiVersionsMessages.API,
-                        (request, exchange) -> exchange.respond(
-                                hasTransactions.getAsBoolean() ? withFeatures : withoutFeatures, ErrorCode.NONE)));
+                        (request, exchange) -> self.respond(
+                                request, exchange, hasTransactions.getAsBoolean() ? withFeatures : withoutFeatures)));
     }
 
     /** What ApiVersions lists, by key. */

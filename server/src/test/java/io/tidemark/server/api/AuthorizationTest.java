@@ -116,11 +116,12 @@ final class AuthorizationTest {
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
-                // A token, a lease or the format reveals nothing, and a listing is filtered instead of refused.
+                // A token, a lease, a note or the format reveals nothing, and a listing is filtered instead of refused.
                 .filter(name -> !List.of(
                                 "FetchApi.lease",
                                 "GroupApi.newToken",
                                 "GroupApi.list",
+                                "ProduceApi.onUnknownTopicId",
                                 "TransactionApi.isEnabled",
                                 "TransactionApi.list")
                         .contains(name));

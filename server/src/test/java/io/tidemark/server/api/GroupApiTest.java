@@ -283,7 +283,7 @@ final class GroupApiTest {
         assertThat(error(call(subscribe("a".repeat(TopicPattern.MAX_LENGTH + 1)))))
                 .isEqualTo(INVALID_REGULAR_EXPRESSION);
         assertThatThrownBy(() -> TopicPattern.select("(.?){900}", Collections.nCopies(10_000, "t".repeat(200))))
-                .hasMessage("the pattern is too complex for 10000 topics");
+                .hasMessage("the pattern is too complex for 10000 names");
     }
 
     // Fails if: a busy worker holds up a member's heartbeat, or its queue has no bound

@@ -504,14 +504,14 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldListItsRoutesAndRefuseATooNewApiVersionsInTheOldestLayout() {
-        FakeClient client = connect().send(Frames.apiVersions(5, 7), Frames.apiVersions(0, 8));
+        FakeClient client = connect().send(Frames.apiVersions(6, 7), Frames.apiVersions(0, 8));
 
         assertThat(client.responses)
                 .map(response -> HexFormat.of().formatHex(response.array()))
                 .containsExactly(
-                        "00000010 00000007 0023 00000001 001200000004".replace(" ", ""),
+                        "00000010 00000007 0023 00000001 001200000005".replace(" ", ""),
                         ("0000002e 00000008 0000 00000006 000000010002 000100010002 000300010002"
-                                        + " 001100000001 001200000004 002400000002")
+                                        + " 001100000001 001200000005 002400000002")
                                 .replace(" ", ""));
     }
 

@@ -72,7 +72,7 @@ final class ListenerRig {
 
     KafkaContext context(List<Route<?, ?>> routes) {
         return new KafkaContext(
-                new Routes(routes, () -> hasTransactions, () -> push),
+                new Routes(routes, new BrokerIdentity("cluster", 1), () -> hasTransactions, () -> push),
                 new KafkaLimits(MAX_PRODUCE_BYTES, MAX_IDLE, budget, shared),
                 new RequestMeters(registry, clock),
                 new Disconnects(registry, refusals, clock),

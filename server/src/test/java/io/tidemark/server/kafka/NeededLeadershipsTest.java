@@ -87,11 +87,13 @@ final class NeededLeadershipsTest {
     private List<Boolean> needsPartition(String topic, int index) {
         UUID id = topic.equals("t") ? States.TOPIC_ID.toUuid() : new UUID(9, 9);
         var produced = new ProduceMessages.Topic(topic, List.of(new ProduceMessages.Partition(index, null)));
+        var producedById = new ProduceMessages.Topic("", id, produced.partitionData());
         var listed = new ListOffsetsMessages.Topic(topic, List.of(new ListOffsetsMessages.Partition(index, -1, -1)));
         var ended = new OffsetForLeaderEpochMessages.Topic(
                 topic, List.of(new OffsetForLeaderEpochMessages.Partition(index, -1, 0)));
         return List.of(
                 needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(produced))),
+                needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(producedById))),
                 needs(FetchMessages.API, fetch(topic, new UUID(0, 0), index)),
                 needs(FetchMessages.API, fetch("", id, index)),
                 needs(ListOffsetsMessages.API, new ListOffsetsMessages.Request(-1, 0, List.of(listed))),

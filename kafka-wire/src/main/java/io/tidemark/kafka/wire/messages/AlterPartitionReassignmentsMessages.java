@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** AlterPartitionReassignments: starts or cancels reassignments. */
 public final class AlterPartitionReassignmentsMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(45, "AlterPartitionReassignments", 0, 0, 0, Request::read, Response::write);
+            new Codec<>(45, "AlterPartitionReassignments", 0, 1, 0, Request::read, Response::write);
 
     private AlterPartitionReassignmentsMessages() {}
 
     /** The partitions to reassign. */
-    public record Request(int timeoutMs, List<Topic> topics) {
+    public record Request(int timeoutMs, boolean allowReplicationFactorChange, List<Topic> topics) {
         private static Request read(WireReader in) {
-            return new Request(in.int32(), in.structs(Topic::read));
+            return new Request(in.int32(), !in.since(1) || in.bool(), in.structs(Topic::read));
         }
     }
 
@@ -37,9 +37,17 @@ public final class AlterPartitionReassignmentsMessages {
     }
 
     /** The results by topic. */
-    public record Response(KafkaError errorCode, @Nullable String errorMessage, List<TopicResult> responses) {
+    public record Response(
+            boolean allowReplicationFactorChange,
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            List<TopicResult> responses) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).nullableString(errorMessage).structs(responses, TopicResult::write);
+            out.noThrottle();
+            if (out.since(1)) {
+                out.bool(allowReplicationFactorChange);
+            }
+            out.error(errorCode).nullableString(errorMessage).structs(responses, TopicResult::write);
         }
     }
 

@@ -7,18 +7,27 @@ import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** ApiVersions: the versions that the broker supports. */
 public final class ApiVersionsMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(18, "ApiVersions", 0, 4, 3, Request::read, Response::write);
+            new Codec<>(18, "ApiVersions", 0, 5, 3, Request::read, Response::write);
 
     private ApiVersionsMessages() {}
 
-    /** Both strings are empty before version 3. */
-    public record Request(String clientSoftwareName, String clientSoftwareVersion) {
+    /** The software is empty before version 3. From version 5 a client may name the broker that it means (KIP-1242); else null and -1. */
+    public record Request(
+            String clientSoftwareName,
+            String clientSoftwareVersion,
+            @Nullable String clusterId,
+            int nodeId) {
         private static Request read(WireReader in) {
-            return in.since(3) ? new Request(in.string(), in.string()) : new Request("", "");
+            return new Request(
+                    in.since(3) ? in.string() : "",
+                    in.since(3) ? in.string() : "",
+                    in.since(5) ? in.nullableString() : null,
+                    in.since(5) ? in.int32() : -1);
         }
     }
 

@@ -8,6 +8,7 @@ public final class Apis {
     public static final List<Api<?, ?>> ALL = List.of(
             ApiVersionsMessages.API,
             MetadataMessages.API,
+            DescribeTopicPartitionsMessages.API,
             ProduceMessages.API,
             FetchMessages.API,
             ListOffsetsMessages.API,

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** DescribeCluster: the brokers and the controller. */
 public final class DescribeClusterMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(60, "DescribeCluster", 0, 1, 0, Request::read, Response::write);
+            new Codec<>(60, "DescribeCluster", 0, 2, 0, Request::read, Response::write);
 
     private DescribeClusterMessages() {}
 
     /** The endpoint type is 1 for brokers and 2 for controllers. */
-    public record Request(boolean includeClusterAuthorizedOperations, int endpointType) {
+    public record Request(boolean includeClusterAuthorizedOperations, int endpointType, boolean includeFencedBrokers) {
         private static Request read(WireReader in) {
-            return new Request(in.bool(), in.since(1) ? in.int8() : 1);
+            return new Request(in.bool(), in.since(1) ? in.int8() : 1, in.since(2) && in.bool());
         }
     }
 
@@ -43,11 +43,14 @@ public final class DescribeClusterMessages {
         }
     }
 
-    /** A broker's address. */
+    /** A broker's address. A fenced broker is known, but serves no clients (KIP-1073). */
     public record Broker(
-            int brokerId, String host, int port, @Nullable String rack) {
+            int brokerId, String host, int port, @Nullable String rack, boolean isFenced) {
         private void write(WireWriter out) {
             out.int32(brokerId).string(host).int32(port).nullableString(rack);
+            if (out.since(2)) {
+                out.bool(isFenced);
+            }
         }
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** DescribeGroups: the state and the members of classic groups. */
 public final class DescribeGroupsMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(15, "DescribeGroups", 0, 5, 5, Request::read, Response::write);
+            new Codec<>(15, "DescribeGroups", 0, 6, 5, Request::read, Response::write);
 
     private DescribeGroupsMessages() {}
 
@@ -35,6 +35,7 @@ public final class DescribeGroupsMessages {
     /** The protocol data is the name of the chosen protocol. */
     public record Group(
             KafkaError errorCode,
+            @Nullable String errorMessage,
             String groupId,
             String groupState,
             String protocolType,
@@ -42,8 +43,11 @@ public final class DescribeGroupsMessages {
             List<Member> members,
             int authorizedOperations) {
         private void write(WireWriter out) {
-            out.error(errorCode)
-                    .string(groupId)
+            out.error(errorCode);
+            if (out.since(6)) {
+                out.nullableString(errorMessage);
+            }
+            out.string(groupId)
                     .string(groupState)
                     .string(protocolType)
                     .string(protocolData)

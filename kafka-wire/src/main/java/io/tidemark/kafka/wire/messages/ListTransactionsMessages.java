@@ -6,19 +6,27 @@ import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** ListTransactions: the transactional ids that one broker coordinates. */
 public final class ListTransactionsMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(66, "ListTransactions", 0, 1, 0, Request::read, Response::write);
+            new Codec<>(66, "ListTransactions", 0, 2, 0, Request::read, Response::write);
 
     private ListTransactionsMessages() {}
 
-    /** An empty filter, or a negative duration, matches every id. The duration is in milliseconds. */
-    public record Request(List<String> stateFilters, List<Long> producerIdFilters, long durationFilter) {
+    /** An empty or null filter, or a negative duration, matches every id. The duration is in milliseconds. */
+    public record Request(
+            List<String> stateFilters,
+            List<Long> producerIdFilters,
+            long durationFilter,
+            @Nullable String transactionalIdPattern) {
         private static Request read(WireReader in) {
             return new Request(
-                    in.array(WireReader::string), in.array(WireReader::int64), in.since(1) ? in.int64() : -1);
+                    in.array(WireReader::string),
+                    in.array(WireReader::int64),
+                    in.since(1) ? in.int64() : -1,
+                    in.since(2) ? in.nullableString() : null);
         }
     }
 

@@ -6,12 +6,16 @@ import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** OffsetCommit: stores a group's offsets. */
 public final class OffsetCommitMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(8, "OffsetCommit", 2, 9, 8, Request::read, Response::write);
+            new Codec<>(8, "OffsetCommit", 2, 10, 8, Request::read, Response::write);
+
+    /** From this version on, topics have an id and an empty name. Before, the id is {@link Absent#TOPIC_ID}. */
+    public static final int FIRST_VERSION_WITH_IDS = 10;
 
     private OffsetCommitMessages() {}
 
@@ -35,9 +39,15 @@ public final class OffsetCommitMessages {
     }
 
     /** The offsets of one topic. */
-    public record Topic(String name, List<Partition> partitions) {
+    public record Topic(String name, UUID topicId, List<Partition> partitions) {
+        /** By name. */
+        public Topic(String name, List<Partition> partitions) {
+            this(name, Absent.TOPIC_ID, partitions);
+        }
+
         private static Topic read(WireReader in) {
-            return new Topic(in.string(), in.structs(Partition::read));
+            boolean byId = in.since(FIRST_VERSION_WITH_IDS);
+            return new Topic(byId ? "" : in.string(), byId ? in.uuid() : Absent.TOPIC_ID, in.structs(Partition::read));
         }
     }
 
@@ -58,14 +68,14 @@ public final class OffsetCommitMessages {
             if (out.since(3)) {
                 out.noThrottle();
             }
-            out.structs(topics, TopicResult::write);
+            out.structs(topics, (topic, fields) -> topic.write(fields, FIRST_VERSION_WITH_IDS));
         }
     }
 
     /** The results of one topic. */
-    public record TopicResult(String name, List<PartitionResult> partitions) {
-        void write(WireWriter out) {
-            out.string(name).structs(partitions, PartitionResult::write);
+    public record TopicResult(String name, UUID topicId, List<PartitionResult> partitions) {
+        void write(WireWriter out, int firstVersionWithIds) {
+            out.topic(name, topicId, firstVersionWithIds).structs(partitions, PartitionResult::write);
         }
     }
 

@@ -6,12 +6,16 @@ import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** OffsetFetch: the committed offsets of groups. */
 public final class OffsetFetchMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(9, "OffsetFetch", 1, 9, 6, Request::read, Response::write);
+            new Codec<>(9, "OffsetFetch", 1, 10, 6, Request::read, Response::write);
+
+    /** From this version on, topics have an id and an empty name. Before, the id is {@link Absent#TOPIC_ID}. */
+    public static final int FIRST_VERSION_WITH_IDS = 10;
 
     private OffsetFetchMessages() {}
 
@@ -39,9 +43,15 @@ public final class OffsetFetchMessages {
     }
 
     /** The partitions of one topic. */
-    public record Topic(String name, List<Integer> partitionIndexes) {
+    public record Topic(String name, UUID topicId, List<Integer> partitionIndexes) {
+        /** By name. */
+        public Topic(String name, List<Integer> partitionIndexes) {
+            this(name, Absent.TOPIC_ID, partitionIndexes);
+        }
+
         private static Topic read(WireReader in) {
-            return new Topic(in.string(), in.array(WireReader::int32));
+            boolean byId = in.since(FIRST_VERSION_WITH_IDS);
+            return new Topic(byId ? "" : in.string(), byId ? in.uuid() : Absent.TOPIC_ID, in.array(WireReader::int32));
         }
     }
 
@@ -84,17 +94,18 @@ public final class OffsetFetchMessages {
     }
 
     /** The offsets of one topic. */
-    public record TopicResult(String name, List<PartitionResult> partitions) {
+    public record TopicResult(String name, UUID topicId, List<PartitionResult> partitions) {
         private static TopicResult failed(Topic topic, KafkaError error) {
             return new TopicResult(
                     topic.name(),
+                    topic.topicId(),
                     topic.partitionIndexes().stream()
                             .map(index -> new PartitionResult(index, -1, -1, "", error))
                             .toList());
         }
 
         private void write(WireWriter out) {
-            out.string(name).structs(partitions, PartitionResult::write);
+            out.topic(name, topicId, FIRST_VERSION_WITH_IDS).structs(partitions, PartitionResult::write);
         }
     }
 

@@ -7,12 +7,16 @@ import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Produce: appends record batches. */
 public final class ProduceMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(0, "Produce", 3, 12, 9, Request::read, Response::write);
+            new Codec<>(0, "Produce", 3, 13, 9, Request::read, Response::write);
+
+    /** From this version on, topics have an id and an empty name. Before, the id is {@link Absent#TOPIC_ID}. */
+    public static final int FIRST_VERSION_WITH_IDS = 13;
 
     private ProduceMessages() {}
 
@@ -24,9 +28,15 @@ public final class ProduceMessages {
     }
 
     /** The batches for one topic. */
-    public record Topic(String name, List<Partition> partitionData) {
+    public record Topic(String name, UUID topicId, List<Partition> partitionData) {
+        /** By name. */
+        public Topic(String name, List<Partition> partitionData) {
+            this(name, Absent.TOPIC_ID, partitionData);
+        }
+
         private static Topic read(WireReader in) {
-            return new Topic(in.string(), in.structs(Partition::read));
+            boolean byId = in.since(FIRST_VERSION_WITH_IDS);
+            return new Topic(byId ? "" : in.string(), byId ? in.uuid() : Absent.TOPIC_ID, in.structs(Partition::read));
         }
     }
 
@@ -48,9 +58,9 @@ public final class ProduceMessages {
     }
 
     /** The results for one topic. */
-    public record TopicResult(String name, List<PartitionResult> partitionResponses) {
+    public record TopicResult(String name, UUID topicId, List<PartitionResult> partitionResponses) {
         private void write(WireWriter out) {
-            out.string(name).structs(partitionResponses, PartitionResult::write);
+            out.topic(name, topicId, FIRST_VERSION_WITH_IDS).structs(partitionResponses, PartitionResult::write);
         }
     }
 

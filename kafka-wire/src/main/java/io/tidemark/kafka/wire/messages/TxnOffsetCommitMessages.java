@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** TxnOffsetCommit: stores a group's offsets as part of a transaction. */
 public final class TxnOffsetCommitMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(28, "TxnOffsetCommit", 0, 5, 3, Request::read, Response::write);
+            new Codec<>(28, "TxnOffsetCommit", 0, 6, 3, Request::read, Response::write);
+
+    /** From this version on, topics have an id and an empty name (KIP-1319). */
+    public static final int FIRST_VERSION_WITH_IDS = 6;
 
     private TxnOffsetCommitMessages() {}
 
@@ -37,7 +40,9 @@ public final class TxnOffsetCommitMessages {
         }
 
         private static OffsetCommitMessages.Topic topic(WireReader in) {
-            return new OffsetCommitMessages.Topic(in.string(), in.structs(Request::partition));
+            boolean byId = in.since(FIRST_VERSION_WITH_IDS);
+            return new OffsetCommitMessages.Topic(
+                    byId ? "" : in.string(), byId ? in.uuid() : Absent.TOPIC_ID, in.structs(Request::partition));
         }
 
         private static OffsetCommitMessages.Partition partition(WireReader in) {
@@ -49,7 +54,7 @@ public final class TxnOffsetCommitMessages {
     /** A result for each partition of the request. */
     public record Response(List<OffsetCommitMessages.TopicResult> topics) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(topics, OffsetCommitMessages.TopicResult::write);
+            out.noThrottle().structs(topics, (topic, fields) -> topic.write(fields, FIRST_VERSION_WITH_IDS));
         }
     }
 }

@@ -11,6 +11,8 @@ public final class WriteTxnMarkersMessages {
     public static final Api<Request, Response> API =
             new Codec<>(27, "WriteTxnMarkers", 1, 1, 1, Request::read, Response::write);
 
+    private static final int NO_VERSION_WITH_IDS = Integer.MAX_VALUE;
+
     private WriteTxnMarkersMessages() {}
 
     /** The markers to write. */
@@ -45,7 +47,7 @@ public final class WriteTxnMarkersMessages {
     /** A result for each partition of the marker. */
     public record MarkerResult(long producerId, List<OffsetCommitMessages.TopicResult> topics) {
         private void write(WireWriter out) {
-            out.int64(producerId).structs(topics, OffsetCommitMessages.TopicResult::write);
+            out.int64(producerId).structs(topics, (topic, fields) -> topic.write(fields, NO_VERSION_WITH_IDS));
         }
     }
 }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** AlterPartitionReassignments. The new moves of a request become one reassignment. */
 final class PartitionMoves {
     private final AdminJob job;
+    private final boolean mayResize;
 
     /** As in Kafka, the last mention of a partition counts. */
     private final Map<PartitionKey, Partition> targets = new LinkedHashMap<>();
@@ -35,8 +36,12 @@ final class PartitionMoves {
     /** The controller's last result for each target that was sent. Attempts follow each other, so it needs no lock. */
     private final Map<PartitionKey, MovePartitionsResponse.Result> results = new HashMap<>();
 
+    /** The targets that are not sent. */
+    private final Map<PartitionKey, Refusal> refused = new HashMap<>();
+
     private PartitionMoves(Request request, AdminJob job) {
         this.job = job;
+        this.mayResize = request.allowReplicationFactorChange();
         request.topics()
                 .forEach(topic -> topic.partitions()
                         .forEach(each -> targets.put(new PartitionKey(topic.name(), each.partitionIndex()), each)));
@@ -47,16 +52,16 @@ final class PartitionMoves {
                 .thenCompose(PartitionMoves::run)
                 .exceptionally(cause -> {
                     Refusal refusal = job.noted(cause);
-                    return new Response(refusal.error(), refusal.getMessage(), List.of());
+                    return new Response(
+                            request.allowReplicationFactorChange(), refusal.error(), refusal.getMessage(), List.of());
                 });
     }
 
     private CompletableFuture<Response> run() {
         job.require(Access.toCluster(Operation.ALTER));
-        List<PartitionKey> valid = targets.entrySet().stream()
-                .filter(target -> job.partition(target.getKey()).isPresent()
-                        && !List.of().equals(target.getValue().replicas()))
-                .map(Map.Entry::getKey)
+        targets.forEach((key, target) -> check(key, target.replicas()));
+        List<PartitionKey> valid = targets.keySet().stream()
+                .filter(key -> !refused.containsKey(key))
                 .toList();
         // A new target for a moving partition first cancels its move, and is accepted once that has ended.
         return job.repeat(
@@ -67,7 +72,28 @@ final class PartitionMoves {
                         targets.entrySet(),
                         target -> finish(target.getKey(), target.getValue().replicas()),
                         (target, refusal) -> result(target.getKey(), refusal.error(), refusal.getMessage())))
-                .thenApply(all -> new Response(KafkaError.NONE, null, PartitionKey.byTopic(all, TopicResult::new)));
+                .thenApply(all ->
+                        new Response(mayResize, KafkaError.NONE, null, PartitionKey.byTopic(all, TopicResult::new)));
+    }
+
+    private void check(PartitionKey key, @Nullable List<Integer> target) {
+        try {
+            PartitionState state = job.requirePartition(key);
+            // As in Kafka, a partition that is moving has the replication factor of its target.
+            int factor = state.replicas().size() - state.movement().removing().size();
+            if (List.of().equals(target)) {
+                refused.put(key, new Refusal(KafkaError.INVALID_REPLICA_ASSIGNMENT, "the target has no replicas"));
+            } else if (target != null && !mayResize && target.size() != factor) {
+                refused.put(
+                        key,
+                        new Refusal(
+                                KafkaError.INVALID_REPLICATION_FACTOR,
+                                "the target would change the replication factor from " + factor + " to "
+                                        + target.size()));
+            }
+        } catch (Refusal unknownOrHidden) {
+            refused.put(key, unknownOrHidden);
+        }
     }
 
     private boolean isPending(PartitionKey key) {
@@ -100,14 +126,11 @@ final class PartitionMoves {
 
     private CompletableFuture<Map.Entry<PartitionKey, PartitionResult>> finish(
             PartitionKey key, @Nullable List<Integer> target) {
-        MovePartitionsResponse.Result result = results.get(key);
-        if (result == null) {
-            job.requirePartition(key);
-            throw List.of().equals(target)
-                    ? new Refusal(KafkaError.INVALID_REPLICA_ASSIGNMENT, "the target has no replicas")
-                    : new Refusal(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "unknown partition " + key);
+        Refusal refusal = refused.get(key);
+        if (refusal != null) {
+            throw refusal;
         }
-        AdminJob.succeeded(ResourceType.CLUSTER, result);
+        AdminJob.succeeded(ResourceType.CLUSTER, Objects.requireNonNull(results.get(key)));
         return job.awaitView(() -> shows(job.requirePartition(key), target))
                 .thenApply(unused -> result(key, KafkaError.NONE, null));
     }

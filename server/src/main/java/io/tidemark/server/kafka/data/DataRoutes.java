@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
 import io.tidemark.kafka.wire.messages.DescribeProducersMessages;
+import io.tidemark.kafka.wire.messages.DescribeTopicPartitionsMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages;
@@ -40,7 +41,8 @@ public final class DataRoutes {
                 Route.of(ListOffsetsMessages.API, offsets::list),
                 Route.of(OffsetForLeaderEpochMessages.API, offsets::endsOfEpochs),
                 Route.of(MetadataMessages.API, metadata::metadata),
-                Route.of(DescribeClusterMessages.API, metadata::describeCluster),
+                Route.of(DescribeClusterMessages.API, new ClusterDescriptions(api, clock)::describe),
+                Route.of(DescribeTopicPartitionsMessages.API, new PartitionPages(api.metadata())::describe),
                 Route.of(DescribeProducersMessages.API, producers::describe),
                 Route.of(WriteTxnMarkersMessages.API, producers::writeMarkers));
     }

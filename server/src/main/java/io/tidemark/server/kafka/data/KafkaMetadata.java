@@ -2,7 +2,6 @@ package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
-import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.MetadataMessages.TopicResult;
@@ -26,17 +25,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Serves Metadata and DescribeCluster. To Kafka's clients, a broker that lacks their listener is offline. */
+/** Serves Metadata. To Kafka's clients, a broker that lacks their listener is offline. */
 final class KafkaMetadata {
     /** Kafka's own topics need special settings, so they are never created automatically. */
-    private static final Set<String> INTERNAL_TOPICS =
+    static final Set<String> INTERNAL_TOPICS =
             Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
-    private static final TopicSelection NO_TOPICS = new TopicSelection.ByName(List.of());
     private static final int FIRST_VERSION_WITH_LISTENER_ERROR = 6;
     private static final int FIRST_VERSION_WITH_IDS = 12;
-    private static final int BROKER_ENDPOINTS = 1;
-    private static final int CONTROLLER_ENDPOINTS = 2;
 
     private final MetadataApi metadata;
     private final @Nullable AutoCreation creation;
@@ -87,40 +83,6 @@ final class KafkaMetadata {
                         clusterOperations(request.includeClusterAuthorizedOperations(), caller),
                         KafkaError.NONE),
                 outcome);
-    }
-
-    void describeCluster(DescribeClusterMessages.Request request, Exchange<DescribeClusterMessages.Response> exchange) {
-        if (request.endpointType() != BROKER_ENDPOINTS) {
-            KafkaError error = request.endpointType() == CONTROLLER_ENDPOINTS
-                    ? KafkaError.MISMATCHED_ENDPOINT_TYPE
-                    : KafkaError.UNSUPPORTED_ENDPOINT_TYPE;
-            exchange.respond(
-                    new DescribeClusterMessages.Response(
-                            error,
-                            "Tidemark has only broker endpoints; use bootstrap.servers",
-                            BROKER_ENDPOINTS,
-                            "",
-                            -1,
-                            List.of(),
-                            Absent.AUTHORIZED_OPERATIONS),
-                    ErrorCode.INVALID_REQUEST);
-            return;
-        }
-        ClusterMetadata cluster = metadata.lookUp(exchange.caller(), NO_TOPICS);
-        SortedMap<Integer, NodeEndpoint> brokers = brokers(cluster);
-        exchange.respond(
-                new DescribeClusterMessages.Response(
-                        KafkaError.NONE,
-                        null,
-                        BROKER_ENDPOINTS,
-                        cluster.clusterId(),
-                        controller(cluster, brokers),
-                        brokers.values().stream()
-                                .map(node -> new DescribeClusterMessages.Broker(
-                                        node.nodeId(), node.host(), node.port(), node.rack()))
-                                .toList(),
-                        clusterOperations(request.includeClusterAuthorizedOperations(), exchange.caller())),
-                ErrorCode.NONE);
     }
 
     /** As in Kafka, a request that has any id is by id alone. */
@@ -182,7 +144,8 @@ final class KafkaMetadata {
                 offline);
     }
 
-    private static SortedMap<Integer, NodeEndpoint> brokers(ClusterMetadata cluster) {
+    /** Those that Kafka's clients can reach. */
+    static SortedMap<Integer, NodeEndpoint> brokers(ClusterMetadata cluster) {
         SortedMap<Integer, NodeEndpoint> brokers = new TreeMap<>();
         cluster.brokers()
                 .keySet()
@@ -191,14 +154,14 @@ final class KafkaMetadata {
     }
 
     /** Any broker forwards admin requests, so another stands in for a controller that clients cannot reach. */
-    private static int controller(ClusterMetadata cluster, SortedMap<Integer, NodeEndpoint> brokers) {
+    static int controller(ClusterMetadata cluster, SortedMap<Integer, NodeEndpoint> brokers) {
         if (brokers.containsKey(cluster.controllerId())) {
             return cluster.controllerId();
         }
         return brokers.isEmpty() ? -1 : brokers.firstKey();
     }
 
-    private static int clusterOperations(boolean wanted, Caller caller) {
+    static int clusterOperations(boolean wanted, Caller caller) {
         return wanted ? AuthorizedOperations.ofCluster(caller) : Absent.AUTHORIZED_OPERATIONS;
     }
 }

@@ -7,14 +7,17 @@ import io.tidemark.kafka.wire.messages.ProduceMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.ProduceMessages.TopicResult;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.common.RequestedTopics;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,14 +43,18 @@ final class KafkaProduce {
         Leaders leaders = new Leaders(api.metadata(), exchange.caller());
         Parts<Produce.Result, PartitionResult> parts = new Parts<>();
         List<Produce.Part> accepted = new ArrayList<>();
-        for (ProduceMessages.Topic topic : request.topicData()) {
-            parts.startTopic(topic.name(), Absent.TOPIC_ID);
-            for (ProduceMessages.Partition data : topic.partitionData()) {
-                TopicPartition partition = Parts.partition(topic.name(), data.index());
+        RequestedTopics requested = resolve(request, exchange);
+        for (ProduceMessages.Topic entry : request.topicData()) {
+            parts.startTopic(entry.name(), entry.topicId());
+            RequestedTopics.Topic topic = requested.get(entry.name(), entry.topicId());
+            for (ProduceMessages.Partition data : entry.partitionData()) {
+                TopicPartition partition = topic.partition(data.index()).orElse(null);
                 ByteBuffer batches = Objects.requireNonNullElseGet(data.records(), () -> ByteBuffer.allocate(0));
                 PartitionResult refusal = refusal(request, data.index(), batches, version);
                 if (refusal != null) {
                     parts.refuse(ErrorCode.INVALID_REQUEST, refusal);
+                } else if (topic.error() != KafkaError.NONE) {
+                    refuseById(exchange.caller(), topic, data.index(), batches, parts);
                 } else if (partition == null) {
                     parts.refuse(
                             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -56,7 +63,7 @@ final class KafkaProduce {
                                     KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
                                     "the topic name is empty or the partition is negative"));
                 } else {
-                    accepted.add(new Produce.Part(partition, -1, batches));
+                    accepted.add(new Produce.Part(partition, -1, batches, topic.id()));
                     parts.accept(result -> convert(result, leaders, version, canAbort));
                 }
             }
@@ -65,8 +72,7 @@ final class KafkaProduce {
         Acks acks = converted.acks();
         // The callback must not refer to the request, whose buffers are released while it waits.
         exchange.cancelOnClose(api.produce().produce(exchange.caller(), converted, results -> {
-            List<TopicResult> topics =
-                    parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
+            List<TopicResult> topics = parts.merge(results, TopicResult::new);
             if (acks == Acks.NONE) {
                 endWithoutResponse(topics, exchange);
             } else {
@@ -75,6 +81,33 @@ final class KafkaProduce {
                         parts.outcome(results, Produce.Result::error));
             }
         }));
+    }
+
+    private RequestedTopics resolve(ProduceMessages.Request request, Exchange<?> exchange) {
+        return exchange.version() >= ProduceMessages.FIRST_VERSION_WITH_IDS
+                ? RequestedTopics.byId(
+                        api.metadata(),
+                        exchange.caller(),
+                        request.topicData().stream().map(ProduceMessages.Topic::topicId))
+                : RequestedTopics.BY_NAME;
+    }
+
+    private void refuseById(
+            Caller caller,
+            RequestedTopics.Topic topic,
+            int index,
+            ByteBuffer batches,
+            Parts<?, PartitionResult> parts) {
+        if (topic.error() == KafkaError.UNKNOWN_TOPIC_ID) {
+            api.produce().onUnknownTopicId(caller, Objects.requireNonNull(topic.id()), index, batches);
+            parts.refuse(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    failed(index, topic.error(), "this broker knows no topic with that id"));
+        } else {
+            parts.refuse(
+                    ErrorCode.AUTHORIZATION_FAILED,
+                    failed(index, topic.error(), "the principal may not describe the topic with that id"));
+        }
     }
 
     private static Produce.Request convert(ProduceMessages.Request request, List<Produce.Part> parts, int version) {
@@ -149,8 +182,11 @@ final class KafkaProduce {
         for (TopicResult topic : topics) {
             for (PartitionResult partition : topic.partitionResponses()) {
                 if (partition.errorCode() != KafkaError.NONE) {
+                    String which = topic.topicId().equals(Absent.TOPIC_ID)
+                            ? Responses.brief(topic.name())
+                            : "topic id " + TopicId.of(topic.topicId());
                     exchange.close("a Produce with acks=0 failed with " + partition.errorCode() + " for "
-                            + Responses.brief(topic.name()) + "-" + partition.index() + ": "
+                            + which + "-" + partition.index() + ": "
                             + partition.errorMessage());
                     return;
                 }

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.DescribeProducersMessages;
 import io.tidemark.kafka.wire.messages.DescribeProducersMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
@@ -116,6 +117,7 @@ final class PartitionProducers {
                 marker.topics().stream()
                         .map(topic -> new OffsetCommitMessages.TopicResult(
                                 topic.name(),
+                                Absent.TOPIC_ID,
                                 topic.partitionIndexes().stream()
                                         .map(index -> new OffsetCommitMessages.PartitionResult(index, error))
                                         .toList()))

@@ -17,6 +17,7 @@ import io.tidemark.kafka.wire.messages.JoinGroupMessages;
 import io.tidemark.kafka.wire.messages.LeaveGroupMessages;
 import io.tidemark.kafka.wire.messages.SyncGroupMessages;
 import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.data.AuthorizedOperations;
 import java.nio.ByteBuffer;
@@ -26,10 +27,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the classic group protocol: JoinGroup, SyncGroup, Heartbeat, LeaveGroup and DescribeGroups. */
 final class ClassicMembers {
     private static final byte[] NO_BYTES = {};
+    private static final int FIRST_DESCRIBE_WITH_NOT_FOUND = 6;
 
     private final GroupApi groups;
 
@@ -159,20 +162,30 @@ final class ClassicMembers {
                 (id, response) -> described(
                         id,
                         response,
-                        Codes.error(DescribeGroupsMessages.API, exchange, response),
+                        exchange,
                         request.includeAuthorizedOperations()
                                 ? AuthorizedOperations.ofGroup(exchange.caller(), id)
                                 : Absent.AUTHORIZED_OPERATIONS),
                 DescribeGroupsMessages.Response::new);
     }
 
-    /** A group that is missing, or is not classic, is "Dead". */
+    /** A group that is missing, or is not classic, is "Dead". From version 6 it is an error too (KIP-1043). */
     private static DescribeGroupsMessages.Group described(
-            String id, Response response, KafkaError error, int operations) {
+            String id, Response response, Exchange<?> exchange, int operations) {
         if (!(response instanceof Response.ClassicDescription group)) {
-            return error == KafkaError.NONE || error == KafkaError.GROUP_ID_NOT_FOUND
-                    ? new DescribeGroupsMessages.Group(KafkaError.NONE, id, "Dead", "", "", List.of(), operations)
-                    : new DescribeGroupsMessages.Group(error, id, "", "", "", List.of(), Absent.AUTHORIZED_OPERATIONS);
+            KafkaError error = Codes.error(DescribeGroupsMessages.API, exchange, response);
+            if (error != KafkaError.NONE && error != KafkaError.GROUP_ID_NOT_FOUND) {
+                return notDescribed(id, error, Codes.message(response), "", Absent.AUTHORIZED_OPERATIONS);
+            }
+            String why = "group " + id + (error == KafkaError.NONE ? " is not a classic group" : " does not exist");
+            return exchange.version() >= FIRST_DESCRIBE_WITH_NOT_FOUND
+                    ? notDescribed(
+                            id,
+                            KafkaError.GROUP_ID_NOT_FOUND,
+                            Responses.brief(why),
+                            "Dead",
+                            Absent.AUTHORIZED_OPERATIONS)
+                    : notDescribed(id, KafkaError.NONE, null, "Dead", operations);
         }
         // During a rebalance the protocol, metadata and assignments may be of different generations.
         boolean isStable = group.state() == GroupState.STABLE;
@@ -187,12 +200,18 @@ final class ClassicMembers {
                         isStable ? member.assignment().toArray() : NO_BYTES)));
         return new DescribeGroupsMessages.Group(
                 KafkaError.NONE,
+                null,
                 id,
                 Codes.state(group.state()),
                 group.protocolType(),
                 isStable ? group.protocol() : "",
                 members,
                 operations);
+    }
+
+    private static DescribeGroupsMessages.Group notDescribed(
+            String id, KafkaError error, @Nullable String message, String state, int operations) {
+        return new DescribeGroupsMessages.Group(error, message, id, state, "", "", List.of(), operations);
     }
 
     private static byte[] metadata(ClassicMember member, String protocol) {

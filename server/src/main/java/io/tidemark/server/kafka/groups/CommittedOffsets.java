@@ -3,65 +3,61 @@ package io.tidemark.server.kafka.groups;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.GroupEvent.Identity;
-import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.Response;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
 import io.tidemark.kafka.wire.messages.OffsetDeleteMessages;
-import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
-import io.tidemark.kafka.wire.messages.OffsetFetchMessages.GroupResult;
-import io.tidemark.kafka.wire.messages.OffsetFetchMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.kafka.Exchange;
-import io.tidemark.server.kafka.common.TransientErrors;
+import io.tidemark.server.kafka.common.RequestedTopics;
 import io.tidemark.server.kafka.txn.TxnErrors;
 import io.tidemark.server.kafka.txn.TxnResults;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
-/** Serves OffsetCommit, TxnOffsetCommit, OffsetDelete and OffsetFetch. */
+/** Serves OffsetCommit, TxnOffsetCommit and OffsetDelete. */
 final class CommittedOffsets {
     private static final int FIRST_TXN_COMMIT_OF_V2 = 5;
 
     private final GroupApi groups;
     private final TransactionApi transactions;
+    private final MetadataApi metadata;
 
-    CommittedOffsets(GroupApi groups, TransactionApi transactions) {
+    CommittedOffsets(GroupApi groups, TransactionApi transactions, MetadataApi metadata) {
+        this.metadata = metadata;
         this.groups = groups;
         this.transactions = transactions;
     }
 
     /** The retention time of versions 2 to 4 is ignored. */
     void commit(OffsetCommitMessages.Request request, Exchange<OffsetCommitMessages.Response> exchange) {
+        RequestedTopics requested = resolve(request.topics(), exchange, OffsetCommitMessages.FIRST_VERSION_WITH_IDS);
         var commit = new GroupEvent.CommitOffsets(
                 groups.newToken(),
                 request.groupId(),
                 new Identity(request.memberId(), request.groupInstanceId()),
                 request.generationIdOrMemberEpoch(),
-                offsets(request.topics()));
+                offsets(request.topics(), requested));
         Calls.one(
                 groups,
                 exchange,
                 commit,
-                response -> new OffsetCommitMessages.Response(results(request.topics(), (topic, index) -> {
+                response -> new OffsetCommitMessages.Response(results(request.topics(), requested, (topic, index) -> {
                     KafkaError error = error(OffsetCommitMessages.API, exchange, response, topic, index);
                     return error == KafkaError.GROUP_ID_NOT_FOUND && exchange.version() < 9
                             ? KafkaError.ILLEGAL_GENERATION
@@ -72,8 +68,9 @@ final class CommittedOffsets {
     void commitInTransaction(
             TxnOffsetCommitMessages.Request request, Exchange<TxnOffsetCommitMessages.Response> exchange) {
         int version = exchange.version();
-        Function<BiFunction<String, Integer, KafkaError>, TxnOffsetCommitMessages.Response> convert =
-                errors -> new TxnOffsetCommitMessages.Response(results(request.topics(), errors));
+        RequestedTopics requested = resolve(request.topics(), exchange, TxnOffsetCommitMessages.FIRST_VERSION_WITH_IDS);
+        Function<BiFunction<RequestedTopics.Topic, Integer, KafkaError>, TxnOffsetCommitMessages.Response> convert =
+                errors -> new TxnOffsetCommitMessages.Response(results(request.topics(), requested, errors));
         transactions.commitOffsets(
                 exchange.caller(),
                 new Produce.Transaction(
@@ -84,7 +81,7 @@ final class CommittedOffsets {
                         request.groupId(),
                         new Identity(request.memberId(), request.groupInstanceId()),
                         request.generationIdOrMemberEpoch(),
-                        offsets(request.topics())),
+                        offsets(request.topics(), requested)),
                 refused -> TxnResults.respond(
                         exchange,
                         refused,
@@ -96,28 +93,42 @@ final class CommittedOffsets {
                                 error(TxnOffsetCommitMessages.API, exchange, response, topic, index), version))));
     }
 
+    private RequestedTopics resolve(
+            List<OffsetCommitMessages.Topic> topics, Exchange<?> exchange, int firstVersionWithIds) {
+        return exchange.version() >= firstVersionWithIds
+                ? RequestedTopics.byId(
+                        metadata, exchange.caller(), topics.stream().map(OffsetCommitMessages.Topic::topicId))
+                : RequestedTopics.BY_NAME;
+    }
+
     /** Of a partition that is named twice, the last offset counts. */
-    private static SortedMap<TopicPartition, GroupEvent.Commit> offsets(List<OffsetCommitMessages.Topic> topics) {
+    private static SortedMap<TopicPartition, GroupEvent.Commit> offsets(
+            List<OffsetCommitMessages.Topic> topics, RequestedTopics requested) {
         SortedMap<TopicPartition, GroupEvent.Commit> offsets = new TreeMap<>();
-        for (OffsetCommitMessages.Topic topic : topics) {
-            for (OffsetCommitMessages.Partition each : topic.partitions()) {
-                String metadata = Objects.requireNonNullElse(each.committedMetadata(), "");
-                var offset = new GroupEvent.Commit(each.committedOffset(), each.committedLeaderEpoch(), metadata, null);
-                partition(topic.name(), each.partitionIndex()).ifPresent(partition -> offsets.put(partition, offset));
+        for (OffsetCommitMessages.Topic entry : topics) {
+            RequestedTopics.Topic topic = requested.get(entry.name(), entry.topicId());
+            for (OffsetCommitMessages.Partition each : entry.partitions()) {
+                String note = Objects.requireNonNullElse(each.committedMetadata(), "");
+                var offset =
+                        new GroupEvent.Commit(each.committedOffset(), each.committedLeaderEpoch(), note, topic.id());
+                topic.partition(each.partitionIndex()).ifPresent(partition -> offsets.put(partition, offset));
             }
         }
         return offsets;
     }
 
     private static List<OffsetCommitMessages.TopicResult> results(
-            List<OffsetCommitMessages.Topic> topics, BiFunction<String, Integer, KafkaError> errors) {
+            List<OffsetCommitMessages.Topic> topics,
+            RequestedTopics requested,
+            BiFunction<RequestedTopics.Topic, Integer, KafkaError> errors) {
         return topics.stream()
                 .map(topic -> new OffsetCommitMessages.TopicResult(
                         topic.name(),
+                        topic.topicId(),
                         topic.partitions().stream()
                                 .map(OffsetCommitMessages.Partition::partitionIndex)
                                 .map(index -> new OffsetCommitMessages.PartitionResult(
-                                        index, errors.apply(topic.name(), index)))
+                                        index, errors.apply(requested.get(topic.name(), topic.topicId()), index)))
                                 .toList()))
                 .toList();
     }
@@ -127,7 +138,7 @@ final class CommittedOffsets {
         for (OffsetDeleteMessages.Topic topic : request.topics()) {
             topic.partitions()
                     .forEach(each ->
-                            partition(topic.name(), each.partitionIndex()).ifPresent(found -> partitions.add(found)));
+                            named(topic).partition(each.partitionIndex()).ifPresent(found -> partitions.add(found)));
         }
         Calls.one(
                 groups,
@@ -153,95 +164,25 @@ final class CommittedOffsets {
                                         OffsetDeleteMessages.API,
                                         exchange,
                                         response,
-                                        topic.name(),
+                                        named(topic),
                                         each.partitionIndex())))
                         .toList());
     }
 
-    private static KafkaError error(Api<?, ?> api, Exchange<?> exchange, Response response, String topic, int index) {
-        return response instanceof Response.PartitionResults results
-                ? Codes.error(partition(topic, index)
+    private static RequestedTopics.Topic named(OffsetDeleteMessages.Topic topic) {
+        return RequestedTopics.BY_NAME.get(topic.name(), Absent.TOPIC_ID);
+    }
+
+    /** An error of the whole request comes first, so that a client at the wrong coordinator looks for the right one. */
+    private static KafkaError error(
+            Api<?, ?> api, Exchange<?> exchange, Response response, RequestedTopics.Topic topic, int index) {
+        if (!(response instanceof Response.PartitionResults results)) {
+            return Codes.error(api, exchange, response);
+        }
+        return topic.error() != KafkaError.NONE
+                ? topic.error()
+                : Codes.error(topic.partition(index)
                         .map(key -> results.errors().get(key))
-                        .orElse(GroupError.UNKNOWN_TOPIC_OR_PARTITION))
-                : Codes.error(api, exchange, response);
-    }
-
-    /** Each group and partition once, or a small request could ask for a response of any size. */
-    void fetch(OffsetFetchMessages.Request request, Exchange<OffsetFetchMessages.Response> exchange) {
-        Map<String, OffsetFetchMessages.Group> byId = new LinkedHashMap<>();
-        request.groups().forEach(group -> byId.putIfAbsent(group.groupId(), group));
-        Calls.each(
-                exchange,
-                List.copyOf(byId.values()),
-                (group, done) -> groups.call(exchange.caller(), fetchOffsets(group, request.requireStable()), done),
-                (group, response) -> response instanceof Response.Fetched fetched
-                        ? fetched(group, fetched)
-                        : notFetched(
-                                group, Codes.error(OffsetFetchMessages.API, exchange, response), exchange.version()),
-                OffsetFetchMessages.Response::new);
-    }
-
-    private static GroupResult notFetched(OffsetFetchMessages.Group group, KafkaError error, int version) {
-        List<OffsetFetchMessages.TopicResult> topics = TransientErrors.ofFetchedPartitions(version, error)
-                .map(ofEach -> GroupResult.failed(group, ofEach).topics())
-                .orElse(List.of());
-        return new GroupResult(group.groupId(), topics, error);
-    }
-
-    private GroupEvent.FetchOffsets fetchOffsets(OffsetFetchMessages.Group group, boolean requireStable) {
-        SortedSet<TopicPartition> partitions = new TreeSet<>();
-        named(group)
-                .forEach((topic, indexes) ->
-                        indexes.forEach(index -> partition(topic, index).ifPresent(found -> partitions.add(found))));
-        return new GroupEvent.FetchOffsets(
-                groups.newToken(),
-                group.groupId(),
-                new Identity(Objects.requireNonNullElse(group.memberId(), ""), null),
-                group.memberEpoch(),
-                group.topics() == null ? null : partitions,
-                requireStable);
-    }
-
-    private static GroupResult fetched(OffsetFetchMessages.Group group, Response.Fetched fetched) {
-        SortedMap<String, SortedSet<Integer>> shown = named(group);
-        Stream.concat(fetched.offsets().keySet().stream(), fetched.unstable().stream())
-                .forEach(found -> indexes(shown, found.topic()).add(found.partition()));
-        List<OffsetFetchMessages.TopicResult> topics = new ArrayList<>();
-        shown.forEach((topic, indexes) -> topics.add(new OffsetFetchMessages.TopicResult(
-                topic,
-                indexes.stream().map(index -> offset(fetched, topic, index)).toList())));
-        return new GroupResult(group.groupId(), topics, KafkaError.NONE);
-    }
-
-    private static PartitionResult offset(Response.Fetched fetched, String topic, int index) {
-        TopicPartition partition = partition(topic, index).orElse(null);
-        Offset found = partition == null ? null : fetched.offsets().get(partition);
-        if (found != null) {
-            return new PartitionResult(index, found.offset(), found.leaderEpoch(), found.metadata(), KafkaError.NONE);
-        }
-        KafkaError error = KafkaError.NONE;
-        if (partition != null && fetched.refused().contains(partition)) {
-            error = KafkaError.TOPIC_AUTHORIZATION_FAILED;
-        } else if (partition != null && fetched.unstable().contains(partition)) {
-            error = KafkaError.UNSTABLE_OFFSET_COMMIT;
-        }
-        return new PartitionResult(index, -1, -1, "", error);
-    }
-
-    private static SortedMap<String, SortedSet<Integer>> named(OffsetFetchMessages.Group group) {
-        SortedMap<String, SortedSet<Integer>> byTopic = new TreeMap<>();
-        if (group.topics() != null) {
-            group.topics().forEach(topic -> indexes(byTopic, topic.name()).addAll(topic.partitionIndexes()));
-        }
-        return byTopic;
-    }
-
-    private static SortedSet<Integer> indexes(SortedMap<String, SortedSet<Integer>> byTopic, String topic) {
-        return byTopic.computeIfAbsent(topic, name -> new TreeSet<>());
-    }
-
-    /** Empty if no partition can have this name and index. */
-    private static Optional<TopicPartition> partition(String topic, int index) {
-        return topic.isEmpty() || index < 0 ? Optional.empty() : Optional.of(new TopicPartition(topic, index));
+                        .orElse(GroupError.UNKNOWN_TOPIC_OR_PARTITION));
     }
 }

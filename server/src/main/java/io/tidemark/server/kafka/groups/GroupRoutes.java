@@ -29,7 +29,7 @@ public final class GroupRoutes {
         GroupApi groups = api.groups();
         ClassicMembers classic = new ClassicMembers(groups);
         ConsumerMembers consumers = new ConsumerMembers(groups, api.metadata());
-        CommittedOffsets offsets = new CommittedOffsets(groups, api.transactions());
+        CommittedOffsets offsets = new CommittedOffsets(groups, api.transactions(), api.metadata());
         GroupCatalog catalog = new GroupCatalog(groups, api.metadata(), new TxnCatalog(api, clock));
         return List.of(
                 Route.of(FindCoordinatorMessages.API, catalog::find),
@@ -37,7 +37,7 @@ public final class GroupRoutes {
                 Route.of(DeleteGroupsMessages.API, catalog::delete),
                 new Route<>(OffsetCommitMessages.API, true, offsets::commit),
                 Route.of(TxnOffsetCommitMessages.API, offsets::commitInTransaction),
-                Route.of(OffsetFetchMessages.API, offsets::fetch),
+                Route.of(OffsetFetchMessages.API, new OffsetFetches(groups, api.metadata())::fetch),
                 Route.of(OffsetDeleteMessages.API, offsets::delete),
                 Route.of(JoinGroupMessages.API, classic::join),
                 Route.of(SyncGroupMessages.API, classic::sync),

@@ -11,6 +11,7 @@ import io.tidemark.kafka.wire.messages.DescribeTransactionsMessages.Transaction;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.messages.ListTransactionsMessages;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnDescription;
 import io.tidemark.model.TxnState;
@@ -23,6 +24,7 @@ import io.tidemark.txn.TxnResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -102,7 +104,8 @@ public final class TxnCatalog {
         List<String> unknown = request.stateFilters().stream()
                 .filter(name -> !STATES.contains(name))
                 .toList();
-        api.transactions().list(exchange.caller(), (response, hidesOpen) -> {
+        String regex = Objects.requireNonNullElse(request.transactionalIdPattern(), "");
+        api.transactions().list(exchange.caller(), regex, response -> {
             List<TxnDescription> all =
                     response instanceof TxnResponse.Listed listed ? listed.transactions() : List.of();
             var matching = all.stream()
@@ -113,8 +116,10 @@ public final class TxnCatalog {
                     .map(each -> new ListTransactionsMessages.Transaction(
                             each.transactionalId(), each.producer().id(), name(each.state())))
                     .toList();
-            KafkaError error =
-                    TxnErrors.ofQuery(ListTransactionsMessages.API, exchange.version(), TxnResults.error(response));
+            ErrorCode cause = TxnResults.error(response);
+            KafkaError error = cause == ErrorCode.INVALID_REQUEST && !regex.isEmpty()
+                    ? KafkaError.INVALID_REGULAR_EXPRESSION
+                    : TxnErrors.ofQuery(ListTransactionsMessages.API, exchange.version(), cause);
             TxnResults.respond(exchange, response, new ListTransactionsMessages.Response(error, unknown, matching));
         });
     }

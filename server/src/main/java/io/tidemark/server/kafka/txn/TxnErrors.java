@@ -56,8 +56,9 @@ public final class TxnErrors {
     public static KafkaError ofCommittedOffset(KafkaError error, int version) {
         return switch (error) {
             case INVALID_TXN_STATE -> version >= 4 ? KafkaError.TRANSACTION_ABORTABLE : error;
-            // Before version 6, clients know none of these here, and would end the producer instead of aborting.
-            case GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, FENCED_MEMBER_EPOCH -> KafkaError.ILLEGAL_GENERATION;
+            // A client that does not know one of these here would end the producer instead of aborting.
+            case GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH -> version >= 6 ? error : KafkaError.ILLEGAL_GENERATION;
+            case FENCED_MEMBER_EPOCH -> KafkaError.ILLEGAL_GENERATION;
             default -> TransientErrors.toSend(TxnOffsetCommitMessages.API, version, error);
         };
     }

@@ -96,7 +96,7 @@ final class AdminRightsTest {
                 new Case<>(ElectLeadersMessages.API, new ElectLeadersMessages.Request(0, null, 0), cluster, READ_ONLY),
                 new Case<>(
                         AlterPartitionReassignmentsMessages.API,
-                        new AlterPartitionReassignmentsMessages.Request(0, List.of(move)),
+                        new AlterPartitionReassignmentsMessages.Request(0, true, List.of(move)),
                         cluster,
                         READ_ONLY),
                 new Case<>(

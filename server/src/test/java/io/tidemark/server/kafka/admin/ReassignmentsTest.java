@@ -13,6 +13,8 @@ import io.tidemark.kafka.wire.messages.DescribeLogDirsMessages;
 import io.tidemark.kafka.wire.messages.ListPartitionReassignmentsMessages;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.api.AdminRequest;
 import io.tidemark.server.api.mapping.ErrorCodes;
@@ -81,6 +83,27 @@ final class ReassignmentsTest {
     }
 
     @Test
+    void shouldRefuseOnlyTheTargetsThatChangeTheReplicationFactorIfAskedTo() {
+        // Partition 0 is on its way from the brokers 1 and 2 to broker 3 alone.
+        PartitionState atRest = rig.topics.get("t").partitions().get(0);
+        Movement shrinking = new Movement(List.of(3), List.of(1, 2), 0, List.of());
+        rig.topics.put("t", rig.topics.get("t").with(atRest.withAssignment(List.of(1, 2, 3), shrinking)));
+        rig.decider = request -> results(ErrorCode.NONE, ErrorCode.NONE);
+        List<Partition> targets =
+                List.of(new Partition(0, List.of(3)), new Partition(1, List.of(3)), new Partition(2, List.of(1, 2)));
+
+        Response response = rig.ask(
+                AlterPartitionReassignmentsMessages.API, new Request(0, false, List.of(new Topic("t", targets))));
+
+        assertThat(response.allowReplicationFactorChange()).isFalse();
+        assertThat(errors(response))
+                .containsExactly(KafkaError.NONE, KafkaError.INVALID_REPLICATION_FACTOR, KafkaError.NONE);
+        assertThat(((MovePartitionsRequest) rig.sent.get(0)).getTargetsList())
+                .extracting(target -> target.getPartition().getPartition())
+                .containsExactly(0, 2);
+    }
+
+    @Test
     void shouldListTheOpenMovesThatAreAskedFor() {
         ReassignmentsResponse.Builder listed = ReassignmentsResponse.newBuilder();
         ReassignmentsResponse.Reassignment.Builder reassignment = listed.addReassignmentsBuilder();
@@ -129,7 +152,7 @@ final class ReassignmentsTest {
     }
 
     private static Request moves(Partition... partitions) {
-        return new Request(0, List.of(new Topic("t", List.of(partitions))));
+        return new Request(0, true, List.of(new Topic("t", List.of(partitions))));
     }
 
     private static MovePartitionsResponse results(ErrorCode... errors) {

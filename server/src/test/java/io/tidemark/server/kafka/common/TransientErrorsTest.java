@@ -39,6 +39,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.groups.GroupRoutes;
@@ -50,6 +51,7 @@ import io.tidemark.txn.TxnResponse;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -118,7 +120,7 @@ final class TransientErrorsTest {
                     LOADING),
             new Row<>(
                     ListTransactionsMessages.API,
-                    new ListTransactionsMessages.Request(List.of(), List.of(), -1),
+                    new ListTransactionsMessages.Request(List.of(), List.of(), -1, null),
                     LOADING,
                     LOADING,
                     LOADING),
@@ -241,7 +243,19 @@ final class TransientErrorsTest {
     private Stream<Route<?, ?>> routes() {
         GroupApi groups = new GroupApi(failing(GroupCoordinator.class), () -> VIEW, Runnable::run, null, () -> {});
         TransactionApi transactions = new TransactionApi(failing(TxnService.class), () -> VIEW);
-        BrokerApi api = new BrokerApi(null, null, null, null, null, null, null, null, groups, null, transactions, null);
+        BrokerApi api = new BrokerApi(
+                null,
+                null,
+                null,
+                new MetadataApi(() -> VIEW, "cluster", 1, Map.of(), null),
+                null,
+                null,
+                null,
+                null,
+                groups,
+                null,
+                transactions,
+                null);
         return Stream.concat(
                 GroupRoutes.routes(api, new ManualClock()).stream(),
                 TxnRoutes.routes(api, scheduler, scheduler.clock()).stream());

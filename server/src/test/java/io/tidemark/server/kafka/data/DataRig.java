@@ -11,11 +11,13 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.messages.NodeEndpoint;
+import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
@@ -28,6 +30,7 @@ import io.tidemark.model.TopicState;
 import io.tidemark.replication.fetch.FetchSessions;
 import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.fetch.internal.PartitionWatches;
+import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.BrokerApi;
@@ -53,6 +56,7 @@ import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.common.RecordingExchange;
 import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.wire.v1.DescribeBrokersRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +79,8 @@ final class DataRig {
 
     final ManualScheduler scheduler = new ManualScheduler(new ManualClock());
     final List<Consumer<ErrorCode>> creations = new ArrayList<>();
+    final List<BrokerStatus> knownBrokers = new ArrayList<>();
+    final List<Produce.Part> refusedParts = new ArrayList<>();
     final MeterRegistry registry = new SimpleMeterRegistry();
     final Limit requestBytes = new Limit("request_bytes", REQUEST_BYTES, scheduler.clock());
 
@@ -111,12 +117,21 @@ final class DataRig {
             @Override
             public <Q, A extends Message> void forward(
                     ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> done) {
+                if (request instanceof DescribeBrokersRequest) {
+                    @SuppressWarnings("unchecked") // That is the response to this request.
+                    A brokers = (A) BrokersMapper.brokersToWire(knownBrokers);
+                    done.accept(new Forwarded.Answered<>(brokers));
+                    return;
+                }
                 creations.add(error ->
                         done.accept(new Forwarded.Answered<>(call.kind().error(error, ""))));
             }
         };
         BrokerApi api = new BrokerApi(
-                new ProduceApi((request, done) -> produces.produce(request, done), done -> producerIds.next(done)),
+                new ProduceApi(
+                        (request, done) -> produces.produce(request, done),
+                        done -> producerIds.next(done),
+                        (origin, part, error) -> refusedParts.add(part)),
                 new FetchApi((request, done) -> fetches.fetch(request, done), 1_000),
                 new OffsetsApi(
                         (partition, id, which, epoch) -> ends.lookup(partition, id, which, epoch),

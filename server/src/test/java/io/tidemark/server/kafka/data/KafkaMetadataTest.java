@@ -13,6 +13,9 @@ import io.tidemark.kafka.wire.messages.MetadataMessages.Response;
 import io.tidemark.kafka.wire.messages.MetadataMessages.Topic;
 import io.tidemark.kafka.wire.messages.MetadataMessages.TopicResult;
 import io.tidemark.model.Access;
+import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.BrokerStatus.State;
+import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import java.util.List;
 import java.util.UUID;
@@ -157,6 +160,38 @@ final class KafkaMetadataTest {
         assertThat(rig.creations).hasSize(AutoCreation.MAX_ATTEMPTS + 1);
     }
 
+    @Test
+    void shouldListBrokersThatClientsCannotReachAsFencedUnlessTheyAreRemoved() {
+        List<State> states = List.of(State.LIVE, State.STOPPING, State.LIVE, State.DOWN, State.REMOVED);
+        for (int id = 1; id <= states.size(); id++) {
+            rig.knownBrokers.add(new BrokerStatus(
+                    id,
+                    states.get(id - 1),
+                    false,
+                    new Endpoint("grpc", 1),
+                    id == 4 ? "rack4" : "",
+                    1,
+                    1,
+                    0,
+                    0,
+                    0,
+                    List.of()));
+        }
+        var request = new DescribeClusterMessages.Request(false, 1, true);
+
+        assertThat(rig.send(DescribeClusterMessages.API, 2, request).response().brokers())
+                .containsExactly(
+                        new DescribeClusterMessages.Broker(1, "kafka1", 9092, null, false),
+                        new DescribeClusterMessages.Broker(2, "kafka2", 9092, "rack2", false),
+                        new DescribeClusterMessages.Broker(3, "", -1, null, true),
+                        new DescribeClusterMessages.Broker(4, "", -1, "rack4", true));
+        assertThat(describeCluster(1).brokers()).hasSize(2);
+
+        rig.restrictTo();
+        assertThat(rig.send(DescribeClusterMessages.API, 2, request).response().errorCode())
+                .isEqualTo(KafkaError.CLUSTER_AUTHORIZATION_FAILED);
+    }
+
     private List<Integer> errors(boolean mayCreate, String... names) {
         return send(13, named(mayCreate, names)).topics().stream()
                 .map(topic -> topic.errorCode().code())
@@ -168,7 +203,7 @@ final class KafkaMetadataTest {
     }
 
     private DescribeClusterMessages.Response describeCluster(int endpointType) {
-        return rig.send(DescribeClusterMessages.API, 1, new DescribeClusterMessages.Request(true, endpointType))
+        return rig.send(DescribeClusterMessages.API, 1, new DescribeClusterMessages.Request(true, endpointType, false))
                 .response();
     }
 

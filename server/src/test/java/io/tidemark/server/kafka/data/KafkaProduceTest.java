@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
@@ -13,6 +14,7 @@ import io.tidemark.kafka.wire.messages.ProduceMessages.Topic;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
@@ -156,6 +158,56 @@ final class KafkaProduceTest {
         rig.produces = (request, done) -> () -> passed.add(request);
         send(11, -1, topic("t", 0)).disconnect();
         assertThat(passed).extracting(Produce.Request::acks).containsExactly(Acks.ALL);
+    }
+
+    @Test
+    void shouldPassTheTopicIdToTheLogAndNoteABatchWhoseIdIsUnknown() {
+        completeWith(ErrorCode.NONE, true);
+        TopicId unknown = new TopicId(8, 8);
+
+        RecordingExchange<Response> exchange = send(13, -1, byId(unknown, 2), byId(DataRig.ID, 0), byId(unknown, -1));
+
+        assertThat(exchange.response().responses())
+                .extracting("topicId")
+                .containsExactly(unknown.toUuid(), DataRig.ID.toUuid(), unknown.toUuid());
+        assertThat(results(exchange))
+                .extracting(PartitionResult::errorCode)
+                .containsExactly(KafkaError.UNKNOWN_TOPIC_ID, KafkaError.NONE, KafkaError.UNKNOWN_TOPIC_ID);
+        assertThat(passed.get(0).parts())
+                .extracting("partition", "topicId")
+                .containsExactly(tuple(new TopicPartition("t", 0), DataRig.ID));
+        assertThat(rig.refusedParts)
+                .extracting("partition.partition", "topicId")
+                .containsExactly(tuple(2, unknown));
+    }
+
+    @Test
+    void shouldNotRevealTheNameOfAHiddenTopicNorNoteTheBatchesOfAStranger() {
+        rig.restrictTo();
+
+        RecordingExchange<Response> exchange = send(13, -1, byId(DataRig.ID, 1), byId(new TopicId(8, 8), 0));
+
+        assertThat(results(exchange))
+                .extracting("errorCode", "errorMessage", "currentLeader")
+                .first()
+                .isEqualTo(tuple(
+                        KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                        "the principal may not describe the topic with that id",
+                        null));
+        assertThat(rig.refusedParts).isEmpty();
+    }
+
+    @Test
+    void shouldNeedWriteOnATopicThatIsGivenById() {
+        rig.restrictTo(Access.toTopic(Access.Operation.READ, "t"));
+
+        assertThat(results(send(13, -1, byId(DataRig.ID, 0))))
+                .extracting(PartitionResult::errorCode)
+                .containsExactly(KafkaError.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    private static Topic byId(TopicId id, int partition) {
+        return new Topic("", id.toUuid(), List.of(new Partition(partition, null)));
     }
 
     private void completeWith(ErrorCode error, boolean mayBeWritten) {

@@ -68,7 +68,7 @@ final class ListenerAddressesTest {
                         tuple(KafkaError.LEADER_NOT_AVAILABLE, -1));
         assertThat(metadata(5).topics().get(0).partitions().get(1).errorCode())
                 .isEqualTo(KafkaError.LEADER_NOT_AVAILABLE);
-        assertThat(rig.send(DescribeClusterMessages.API, 1, new DescribeClusterMessages.Request(false, 1))
+        assertThat(rig.send(DescribeClusterMessages.API, 1, new DescribeClusterMessages.Request(false, 1, false))
                         .response()
                         .brokers())
                 .extracting(DescribeClusterMessages.Broker::host)

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.groups.GroupCoordinator;
@@ -12,9 +13,11 @@ import io.tidemark.groups.Response;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.WireReader;
+import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.JoinGroupMessages;
+import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages.GroupResult;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages.PartitionResult;
@@ -29,6 +32,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.BrokerApi;
@@ -56,6 +60,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What the comparison with Kafka in kafka-tests cannot reach: a coordinator that is late, loading or elsewhere, and the bounds. */
 final class GroupRoutesTest {
     private static final Response LOADING = new Response.Failed(GroupError.COORDINATOR_LOAD_IN_PROGRESS, "loading");
+    private static final TopicId T = new TopicId(7, 7);
+    private static final TopicId SECRET = new TopicId(8, 8);
+    private static final TopicId DELETED = new TopicId(9, 9);
+    private static final TopicPartition T0 = new TopicPartition("t", 0);
 
     private final List<GroupRequest> submitted = new ArrayList<>();
     private final List<Consumer<Response>> waiting = new ArrayList<>();
@@ -162,11 +170,7 @@ final class GroupRoutesTest {
 
     @Test
     void shouldFetchEachGroupAndPartitionOnceAndRefuseTopicsOneByOne() {
-        List<Acl> acls = Stream.of(
-                        Access.toGroup(Access.Operation.READ, "g"), Access.toTopic(Access.Operation.READ, "t"))
-                .map(right -> new Acl(Acl.Permission.ALLOW, "eve", right))
-                .toList();
-        caller = Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
+        allowOnlyGAndT();
         TopicPartition partition = new TopicPartition("t", 0);
 
         var exchange = fetch(9, 2, "t", "secret", "t");
@@ -175,7 +179,8 @@ final class GroupRoutesTest {
                         new TreeMap<>(Map.of(partition, new GroupRecord.Offset(7, 3, "note", 0, new TopicId(7, 7))))));
 
         assertThat(((GroupEvent.FetchOffsets) submitted.get(0)).partitions()).containsExactly(partition);
-        TopicResult found = new TopicResult("t", List.of(new PartitionResult(0, 7, 3, "note", KafkaError.NONE)));
+        TopicResult found =
+                new TopicResult("t", Absent.TOPIC_ID, List.of(new PartitionResult(0, 7, 3, "note", KafkaError.NONE)));
         assertThat(exchange.response().groups())
                 .containsExactly(new GroupResult(
                         "g",
@@ -183,8 +188,64 @@ final class GroupRoutesTest {
                         KafkaError.NONE));
     }
 
+    @Test
+    void shouldCommitByIdOnlyWhatTheCallerMaySeeAndLeaveTheCheckOfTheIdToTheCoordinator() {
+        allowOnlyGAndT();
+        var topics = Stream.of(DELETED, SECRET, T)
+                .map(id -> new OffsetCommitMessages.Topic(
+                        "", id.toUuid(), List.of(new OffsetCommitMessages.Partition(0, 7, 3, "note"))))
+                .toList();
+
+        var exchange =
+                send(OffsetCommitMessages.API, 10, new OffsetCommitMessages.Request("g", -1, "", null, -1, topics));
+        waiting.get(0).accept(new Response.PartitionResults(new TreeMap<>(Map.of(T0, GroupError.NONE))));
+
+        assertThat(((GroupEvent.CommitOffsets) submitted.get(0)).offsets())
+                .isEqualTo(Map.of(T0, new GroupEvent.Commit(7, 3, "note", T)));
+        assertThat(exchange.response().topics())
+                .extracting(
+                        OffsetCommitMessages.TopicResult::topicId,
+                        topic -> topic.partitions().get(0).errorCode())
+                .containsExactly(
+                        tuple(DELETED.toUuid(), KafkaError.UNKNOWN_TOPIC_ID),
+                        tuple(SECRET.toUuid(), KafkaError.TOPIC_AUTHORIZATION_FAILED),
+                        tuple(T.toUuid(), KafkaError.NONE));
+    }
+
+    @Test
+    void shouldFetchByIdNoOffsetOfAHiddenTopicOrOfANamesake() {
+        allowOnlyGAndT();
+        var topics = Stream.of(DELETED, SECRET, T)
+                .map(id -> new OffsetFetchMessages.Topic("", id.toUuid(), List.of(0)))
+                .toList();
+        var group = new OffsetFetchMessages.Group("g", null, -1, topics);
+
+        var exchange = send(OffsetFetchMessages.API, 10, new OffsetFetchMessages.Request(List.of(group), false));
+        waiting.get(0)
+                .accept(new Response.Fetched(
+                        new TreeMap<>(Map.of(T0, new GroupRecord.Offset(7, 3, "", 0, new TopicId(1, 1))))));
+
+        assertThat(((GroupEvent.FetchOffsets) submitted.get(0)).partitions()).containsExactly(T0);
+        assertThat(exchange.response().groups().get(0).topics())
+                .extracting(TopicResult::topicId, topic -> topic.partitions().get(0))
+                .containsExactlyInAnyOrder(
+                        tuple(DELETED.toUuid(), new PartitionResult(0, -1, -1, "", KafkaError.UNKNOWN_TOPIC_ID)),
+                        tuple(
+                                SECRET.toUuid(),
+                                new PartitionResult(0, -1, -1, "", KafkaError.TOPIC_AUTHORIZATION_FAILED)),
+                        tuple(T.toUuid(), new PartitionResult(0, -1, -1, "", KafkaError.NONE)));
+    }
+
+    private void allowOnlyGAndT() {
+        List<Acl> acls = Stream.of(
+                        Access.toGroup(Access.Operation.READ, "g"), Access.toTopic(Access.Operation.READ, "t"))
+                .map(right -> new Acl(Acl.Permission.ALLOW, "eve", right))
+                .toList();
+        caller = Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
+    }
+
     private static TopicResult noOffset(String topic, KafkaError error) {
-        return new TopicResult(topic, List.of(new PartitionResult(0, -1, -1, "", error)));
+        return new TopicResult(topic, Absent.TOPIC_ID, List.of(new PartitionResult(0, -1, -1, "", error)));
     }
 
     private RecordingExchange<OffsetFetchMessages.Response> fetch(int version, int copies, String... topics) {
@@ -230,7 +291,10 @@ final class GroupRoutesTest {
             var broker = new BrokerRegistration(id, id, id, grpc, grpc, grpc, "", List.of(), -1);
             brokers.put(id, id == 1 ? broker.withKafka(new Endpoint("kafka1", 9092)) : broker);
         }
-        return new ClusterView(1, 1, brokers, new TreeMap<>(), BrokerPolicy.NONE);
+        SortedMap<String, TopicState> topics = new TreeMap<>();
+        Map.of("t", T, "secret", SECRET)
+                .forEach((name, id) -> topics.put(name, new TopicState(name, id, new TreeMap<>(), new TreeMap<>())));
+        return new ClusterView(1, 1, brokers, topics, BrokerPolicy.NONE);
     }
 
     private final class WaitingCoordinator implements GroupCoordinator {

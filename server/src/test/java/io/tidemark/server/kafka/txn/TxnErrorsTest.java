@@ -37,12 +37,15 @@ final class TxnErrorsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "NOT_COORDINATOR, NOT_COORDINATOR",
-        "STALE_MEMBER_EPOCH, ILLEGAL_GENERATION",
-        "GROUP_ID_NOT_FOUND, ILLEGAL_GENERATION",
-        "INVALID_TXN_STATE, TRANSACTION_ABORTABLE"
+        "NOT_COORDINATOR, 5, NOT_COORDINATOR",
+        "STALE_MEMBER_EPOCH, 5, ILLEGAL_GENERATION",
+        "STALE_MEMBER_EPOCH, 6, STALE_MEMBER_EPOCH",
+        "GROUP_ID_NOT_FOUND, 5, ILLEGAL_GENERATION",
+        "GROUP_ID_NOT_FOUND, 6, GROUP_ID_NOT_FOUND",
+        "FENCED_MEMBER_EPOCH, 6, ILLEGAL_GENERATION",
+        "INVALID_TXN_STATE, 5, TRANSACTION_ABORTABLE"
     })
-    void shouldGiveTheGroupsErrorsAsAProducerKnowsThem(KafkaError error, KafkaError expected) {
-        assertThat(TxnErrors.ofCommittedOffset(error, 5)).isEqualTo(expected);
+    void shouldGiveTheGroupsErrorsAsAProducerKnowsThem(KafkaError error, int version, KafkaError expected) {
+        assertThat(TxnErrors.ofCommittedOffset(error, version)).isEqualTo(expected);
     }
 }
