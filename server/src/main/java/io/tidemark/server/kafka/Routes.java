@@ -1,7 +1,6 @@
 package io.tidemark.server.kafka;
 
 import io.tidemark.kafka.wire.Api;
-import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
 import io.tidemark.kafka.wire.messages.ApiVersionsMessages.ApiVersion;
 import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
@@ -21,9 +20,6 @@ public final class Routes {
     /** Every listener serves these. Without SASL the last two say so, which is clearer than an unknown API. */
     private static final List<Api<?, ?>> BUILT_IN =
             List.of(ApiVersionsMessages.API, SaslHandshakeMessages.API, SaslAuthenticateMessages.API);
-
-    /** From level 2, Java's producer uses the second version of KIP-890. */
-    private static final String TRANSACTION_VERSION = "transaction.version";
 
     private final Map<Integer, Route<?, ?>> byKey = new HashMap<>();
     private final List<ApiVersion> advertised;
@@ -45,19 +41,12 @@ public final class Routes {
                 .map(ApiVersion::of)
                 .sorted(Comparator.comparingInt(ApiVersion::apiKey))
                 .toList();
-        var withoutFeatures = ApiVersionsMessages.Response.of(KafkaError.NONE, advertised);
-        var withFeatures = new ApiVersionsMessages.Response(
-                KafkaError.NONE,
-                advertised,
-                List.of(new ApiVersionsMessages.SupportedFeature(TRANSACTION_VERSION, 2, 2)),
-                1,
-                List.of(new ApiVersionsMessages.FinalizedFeature(TRANSACTION_VERSION, 2, 2)));
         byKey.put(
                 ApiVersionsMessages.API.key(),
                 Route.of(
                         ApiVersionsMessages.API,
                         (request, exchange) -> self.respond(
-                                request, exchange, hasTransactions.getAsBoolean() ? withFeatures : withoutFeatures)));
+                                request, exchange, Features.response(advertised, exchange.version(), hasTransactions.getAsBoolean()))));
     }
 
     /** What ApiVersions lists, by key. */
