@@ -60,7 +60,7 @@ final class Commands {
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
             new Entry("cluster", "Show cluster health, and upgrade the storage format.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
-            new Entry("config", "Show and change cluster, broker and topic settings.", () -> ConfigCommand.class),
+            new Entry("config", "Show and change settings and log levels.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
             new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),
             new Entry("quota", "Limit what users, client ids and addresses may use.", () -> QuotaCommand.class),

@@ -71,14 +71,14 @@ final class ConsumerGroup extends Group {
         ConsumerMember member = member(request.member());
         if (request.epoch() < 0) {
             leave(id, member, request.epoch());
-            return new Assigned(id, request.epoch(), 0, null);
+            return new Assigned(id, request.epoch(), timing().sessionTimeoutMs(), 0, null);
         }
         Refusal.unless(
                 Reconciliation.acceptsEpoch(member.ownership(), request),
                 GroupError.FENCED_MEMBER_EPOCH,
                 "the member epoch is not current; give up all partitions and join again");
         // A member is alive even if it gets an error and must retry.
-        schedule(Timers.Kind.SESSION, id, shard.settings.consumerSessionTimeoutMs());
+        renewSession(id);
         return advance(id, id, member, request);
     }
 
@@ -170,7 +170,7 @@ final class ConsumerGroup extends Group {
         } catch (Refusal refusal) {
             if (checksTarget && !isChanged) {
                 targetRefusal = refusal;
-                targetRetryAtMs = shard.now.monotonicMs() + shard.settings.consumerHeartbeatIntervalMs();
+                targetRetryAtMs = shard.now.monotonicMs() + timing().heartbeatIntervalMs();
             }
             throw refusal;
         }
@@ -178,7 +178,7 @@ final class ConsumerGroup extends Group {
             deleteUnusedLists();
         }
         checkedTopicsVersion = shard.topicsVersion;
-        renewTimers(id, old.ownership(), member);
+        ConsumerTiming timing = renewTimers(id, old.ownership(), member);
         // A full request follows an error or a timeout, so the member may have missed its assignment (KAFKA-16367).
         boolean sendsAssignment = isFull(request)
                 || request.epoch() != next.epoch()
@@ -186,7 +186,8 @@ final class ConsumerGroup extends Group {
         return new Assigned(
                 id,
                 next.epoch(),
-                shard.settings.consumerHeartbeatIntervalMs(),
+                timing.sessionTimeoutMs(),
+                timing.heartbeatIntervalMs(),
                 sendsAssignment ? new TreeSet<>(next.assigned().keySet()) : null);
     }
 
@@ -306,13 +307,24 @@ final class ConsumerGroup extends Group {
         return hash;
     }
 
-    private void renewTimers(String id, Ownership before, ConsumerMember member) {
-        schedule(Timers.Kind.SESSION, id, shard.settings.consumerSessionTimeoutMs());
+    private ConsumerTiming timing() {
+        return shard.settings.consumerTiming().apply(stored.id);
+    }
+
+    /** Returns the timing that it applied; the group's may change at any moment, and the member must learn this one. */
+    private ConsumerTiming renewSession(String id) {
+        ConsumerTiming timing = timing();
+        schedule(Timers.Kind.SESSION, id, timing.sessionTimeoutMs());
+        return timing;
+    }
+
+    private ConsumerTiming renewTimers(String id, Ownership before, ConsumerMember member) {
         if (member.ownership().revoking().isEmpty()) {
             cancel(Timers.Kind.REVOCATION, id);
         } else if (!member.ownership().revoking().equals(before.revoking())) {
             schedule(Timers.Kind.REVOCATION, id, member.rebalanceTimeoutMs());
         }
+        return renewSession(id);
     }
 
     private void leave(String id, ConsumerMember member, int epoch) {

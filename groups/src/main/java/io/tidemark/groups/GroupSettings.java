@@ -1,11 +1,13 @@
 package io.tidemark.groups;
 
+import java.util.function.Function;
+
 /**
  * The timeouts and limits of a shard.
  *
  * @param minSessionTimeoutMs with the maximum, what a classic member may ask for
  * @param initialDelayMs how long the first rebalance of an empty classic group waits for another member
- * @param consumerSessionTimeoutMs with the heartbeat interval, for members of KIP-848
+ * @param consumerTiming by group id, for members of KIP-848; thread-safe. A change applies from a member's next heartbeat
  * @param retentionCheckMs how often each group is checked for expired offsets
  * @param maxMembers in one classic group
  * @param maxConsumerMembers in one KIP-848 group
@@ -17,8 +19,7 @@ public record GroupSettings(
         int minSessionTimeoutMs,
         int maxSessionTimeoutMs,
         int initialDelayMs,
-        int consumerSessionTimeoutMs,
-        int consumerHeartbeatIntervalMs,
+        Function<String, ConsumerTiming> consumerTiming,
         long retentionMs,
         long retentionCheckMs,
         int maxMembers,
@@ -37,8 +38,7 @@ public record GroupSettings(
             6_000,
             1_800_000,
             3_000,
-            45_000,
-            5_000,
+            group -> new ConsumerTiming(45_000, 5_000),
             7 * 86_400_000L,
             600_000,
             Integer.MAX_VALUE,
@@ -63,8 +63,7 @@ public record GroupSettings(
                 minSessionTimeoutMs,
                 maxSessionTimeoutMs,
                 initialDelayMs,
-                consumerSessionTimeoutMs,
-                consumerHeartbeatIntervalMs,
+                consumerTiming,
                 retentionMs,
                 retentionCheckMs,
                 maxMembers,

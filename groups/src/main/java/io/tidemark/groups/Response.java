@@ -49,8 +49,10 @@ public sealed interface Response {
     record Assigned(
             String memberId,
             int epoch,
+            int sessionTimeoutMs,
             int heartbeatIntervalMs,
-            @Nullable SortedSet<PartitionId> assignment) implements Response {}
+            @Nullable SortedSet<PartitionId> assignment)
+            implements Response {}
 
     /** One outcome for each partition of the request. */
     record PartitionResults(SortedMap<TopicPartition, GroupError> errors) implements Response {}

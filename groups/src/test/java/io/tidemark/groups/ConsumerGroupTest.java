@@ -47,7 +47,7 @@ final class ConsumerGroupTest {
     }
 
     private static Assigned assigned(Identity who, int epoch, SortedSet<PartitionId> partitions) {
-        return new Assigned(who.memberId(), epoch, 1_000, partitions);
+        return new Assigned(who.memberId(), epoch, TestShard.SESSION, 1_000, partitions);
     }
 
     private void startRevocation() {
@@ -77,6 +77,27 @@ final class ConsumerGroupTest {
         }
         assertThat(error(A, 1, null)).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
         assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 3, orders(0, 1, 2, 3)));
+    }
+
+    @Test
+    void shouldApplyANewTimingFromAMembersNextHeartbeatAndAfterAFailover() {
+        Map<String, ConsumerTiming> timings = new TreeMap<>(Map.of(GROUP, new ConsumerTiming(10_000, 4_000)));
+        shard = new TestShard(TestShard.settings(100, timings::get));
+        beat(A, 0, orders());
+
+        timings.put(GROUP, new ConsumerTiming(2_000, 500));
+        shard.advance(9_999);
+        assertThat(beat(A, 1, null)).isEqualTo(new Assigned("a", 1, 2_000, 500, null));
+
+        timings.put(GROUP, new ConsumerTiming(50_000, 500));
+        shard.failOver();
+        shard.advance(49_999);
+        assertThat(error(A, 1, null)).isEqualTo(GroupError.NONE);
+
+        timings.put(GROUP, new ConsumerTiming(2_000, 500));
+        beat(A, 1, null);
+        shard.advance(2_000);
+        assertThat(error(A, 1, null)).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
     }
 
     /** KIP-848: the response with the new epoch is lost. */

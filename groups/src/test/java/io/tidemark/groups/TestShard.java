@@ -72,12 +72,15 @@ final class TestShard {
     }
 
     static GroupSettings settings(int maxMembers) {
+        return settings(maxMembers, group -> new ConsumerTiming(SESSION, 1_000));
+    }
+
+    static GroupSettings settings(int maxMembers, Function<String, ConsumerTiming> timing) {
         return new GroupSettings(
                 1_000,
                 60_000,
                 DELAY,
-                SESSION,
-                1_000,
+                timing,
                 RETENTION,
                 5_000,
                 maxMembers,

@@ -180,6 +180,7 @@ final class GuardedRequests {
                 api.messageType.newRequest();
             case ALTER_CLIENT_QUOTAS ->
                 new AlterClientQuotasRequestData().setEntries(List.of(new AlterClientQuotasRequestData.EntryData()));
+            case LIST_CONFIG_RESOURCES -> api.messageType.newRequest();
             case ALTER_USER_SCRAM_CREDENTIALS ->
                 new AlterUserScramCredentialsRequestData()
                         .setDeletions(List.of(new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()

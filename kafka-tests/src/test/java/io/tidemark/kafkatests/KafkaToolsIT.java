@@ -287,6 +287,37 @@ final class KafkaToolsIT {
                 .doesNotContain("throttled"));
     }
 
+    @Test
+    void shouldChangeTheSettingsOfAGroupThatDoesNotExistYet() {
+        changeAndRestore(
+                "--entity-type groups --entity-name tuned",
+                "consumer.session.timeout.ms=50000",
+                "DYNAMIC_GROUP_CONFIG:consumer.session.timeout.ms=50000");
+
+        run("ConfigCommand", "--alter --group listed --add-config consumer.heartbeat.interval.ms=6000");
+        eventually(() -> assertThat(run("ConfigCommand", "--describe --entity-type groups"))
+                .contains("listed", "consumer.heartbeat.interval.ms=6000"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldChangeALogLevelOfOneBroker(String version) {
+        tools = TOOLS.get(version);
+
+        run("ConfigCommand", "--alter --broker-logger 2 --add-config io.tidemark.server=DEBUG");
+        assertThat(run("ConfigCommand", "--describe --broker-logger 2")).contains("io.tidemark.server.boot=DEBUG");
+        assertThat(run("ConfigCommand", "--describe --broker-logger 1")).doesNotContain("=DEBUG");
+
+        run("ConfigCommand", "--alter --broker-logger 2 --delete-config io.tidemark.server");
+        assertThat(run("ConfigCommand", "--describe --broker-logger 2")).doesNotContain("=DEBUG");
+    }
+
+    @Test
+    void shouldDescribeTheFeatures() {
+        assertThat(run("FeatureCommand", "describe").replaceAll("\\s+", " "))
+                .contains("group.version SupportedMinVersion: 0 SupportedMaxVersion: 1 FinalizedVersionLevel: 1");
+    }
+
     private void changeAndRestore(String entity, String setting, String synonym) {
         String key = setting.substring(0, setting.indexOf('='));
         run("ConfigCommand", "--alter --add-config " + setting + " " + entity);

@@ -1,6 +1,7 @@
 package io.tidemark.model;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,20 +13,26 @@ import java.util.TreeMap;
  * @param doc what it is for
  */
 public record ConfigEntry(String key, Source scope, SortedMap<Source, String> values, String doc) {
-    /** Where a value comes from; each overrides those after it. */
+    private static final Comparator<Source> PRECEDENCE =
+            Comparator.comparing((Source source) -> source != Source.GROUP).thenComparing(Comparator.naturalOrder());
+
+    /** Where a value comes from; each overrides those after it, but {@link #GROUP} overrides all. */
     public enum Source {
         TOPIC,
         BROKER,
         CLUSTER,
         FILE,
-        DEFAULT
+        DEFAULT,
+        GROUP
     }
 
     public ConfigEntry {
         if (values.isEmpty()) {
             throw new IllegalArgumentException("no value of " + key);
         }
-        values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+        SortedMap<Source, String> ordered = new TreeMap<>(PRECEDENCE);
+        ordered.putAll(values);
+        values = Collections.unmodifiableSortedMap(ordered);
     }
 
     /** Where the value in force comes from. */

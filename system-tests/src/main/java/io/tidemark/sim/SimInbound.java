@@ -9,12 +9,14 @@ import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.ControllerCall;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.QuotaApi;
+import io.tidemark.server.api.SettingsApi;
 import io.tidemark.server.api.UserApi;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.broker.RequestPorts;
 import io.tidemark.server.broker.Transport;
 import io.tidemark.server.lag.ClusterLags;
+import io.tidemark.server.settings.LogLevels;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -35,6 +37,12 @@ record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier ann
                         broker.metadata()::view,
                         (leader, positions, readTime, callback) -> notSimulated(),
                         broker.commands().loop()),
+                new SettingsApi(
+                        broker.identity().brokerId(),
+                        (request, callback) -> notSimulated(),
+                        broker.groupOverrides(),
+                        LogLevels.ofEmbeddedBroker(),
+                        broker.metadata()::view),
                 new AclApi((change, validateOnly, callback) -> notSimulated(), SimInbound::notSimulated),
                 new UserApi(
                         (changes, validateOnly, callback) -> notSimulated(),

@@ -3,11 +3,19 @@ package io.tidemark.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Wire;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.SettingsChange;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -36,6 +44,24 @@ final class OneBrokerIT {
         assertThat(Clients.consume(cluster, "kept", "own", 1)).containsExactly("after");
         try (KafkaConsumer<String, String> kafka = Clients.kafkaMember(cluster, "kept")) {
             assertThat(Clients.consume(kafka, 2)).containsExactly("before", "after");
+        }
+    }
+
+    @Test
+    void shouldKeepTheSettingsOfAGroupAcrossAKillAndLeaveLoggingAlone() {
+        List<Endpoint> brokers = Clients.endpoints(cluster.bootstrap());
+        var change =
+                new SettingsChange(new TreeMap<>(Map.of("consumer.heartbeat.interval.ms", "700")), new TreeSet<>());
+        try (Admin admin = Tidemark.admin(new Admin.Settings(brokers, Duration.ofSeconds(30)))) {
+            admin.alterGroupSettings("tuned", change, Wire.Effect.APPLIED).join();
+
+            cluster.kill(1);
+            cluster.start(1);
+
+            assertThat(admin.describeGroupSettings("tuned").join().get(0).value())
+                    .isEqualTo("700");
+            assertThatThrownBy(() -> admin.describeLogLevels(brokers.get(0)).join())
+                    .hasMessageContaining("embedded in another program");
         }
     }
 

@@ -59,6 +59,22 @@ final class GroupKeys {
             .withDefault("5000")
             .doc(
                     "How often a member with group.protocol=consumer sends a heartbeat, and so how soon it learns of a new assignment.");
+    static final ConfigKey<Integer> CONSUMER_MIN_SESSION = ConfigKey.integer(
+                    "group.consumer.min.session.timeout.ms", 1, MAX)
+            .withDefault("45000")
+            .doc("The shortest consumer.session.timeout.ms that can be set for one group.");
+    static final ConfigKey<Integer> CONSUMER_MAX_SESSION = ConfigKey.integer(
+                    "group.consumer.max.session.timeout.ms", 1, MAX)
+            .withDefault("60000")
+            .doc("The longest consumer.session.timeout.ms that can be set for one group.");
+    static final ConfigKey<Integer> CONSUMER_MIN_HEARTBEAT = ConfigKey.integer(
+                    "group.consumer.min.heartbeat.interval.ms", 1, MAX)
+            .withDefault("5000")
+            .doc("The shortest consumer.heartbeat.interval.ms that can be set for one group.");
+    static final ConfigKey<Integer> CONSUMER_MAX_HEARTBEAT = ConfigKey.integer(
+                    "group.consumer.max.heartbeat.interval.ms", 1, MAX)
+            .withDefault("15000")
+            .doc("The longest consumer.heartbeat.interval.ms that can be set for one group.");
     static final ConfigKey<Long> MEMORY_BYTES = ConfigKey.longInteger("group.memory.max.bytes", 0, Long.MAX_VALUE)
             .withDefault("0")
             .doc("The heap that the groups, members and offsets on this broker may take; 0 means 1/8 of the heap.");

@@ -128,10 +128,9 @@ final class KafkaBrokerKeys {
         ignored("Kafka's versions and feature flags do not apply", """
                 inter.broker.protocol.version unstable.api.versions.enable unstable.feature.versions.enable
                 eligible.leader.replicas.enable group.coordinator.new.enable group.coordinator.rebalance.protocols""");
-        ignored("see the group.* keys in docs/configuration.md", """
-                group.consumer.assignors group.consumer.migration.policy group.consumer.min.session.timeout.ms
-                group.consumer.max.session.timeout.ms group.consumer.min.heartbeat.interval.ms
-                group.consumer.max.heartbeat.interval.ms""");
+        ignored(
+                "see the group.* keys in docs/configuration.md",
+                "group.consumer.assignors group.consumer.migration.policy");
         ignored("metrics are served at http.listeners", """
                 metric.reporters metrics.num.samples metrics.recording.level metrics.sample.window.ms auto.include.jmx.reporter
                 kafka.metrics.reporters kafka.metrics.polling.interval.secs telemetry.max.bytes""");

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "config",
         description = {
-            "Show and change cluster, broker and topic settings.",
-            "Precedence, highest first: topic override, broker override, cluster override, the broker's"
+            "Show and change settings and log levels.",
+            "Precedence, highest first: topic or group override, broker override, cluster override, the broker's"
                     + " configuration file."
         },
         footerHeading = "%nExamples:%n",
@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
             ConfigCommand.SetKeys.class,
             ConfigCommand.UnsetKeys.class,
             ConfigCommand.Describe.class,
-            ConfigDiff.class
+            ConfigDiff.class,
+            ConfigGroups.class
         })
 public final class ConfigCommand {
     /** Prints one value. */
@@ -66,13 +67,14 @@ public final class ConfigCommand {
             name = "set",
             description = {
                 "Override settings at run time.",
-                "Brokers apply them immediately. Settings that need a restart are rejected.",
+                "Brokers apply them immediately. Settings that need a restart are rejected. Log levels last until the broker stops.",
                 "A change that can lose records prompts on a terminal; otherwise it requires --yes."
             },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config set cluster min.insync.replicas=2 --dry-run",
-                "  tidemark config set broker 2 log.retention.bytes=50000000000"
+                "  tidemark config set group billing consumer.session.timeout.ms=60000",
+                "  tidemark config set loggers 2 io.tidemark.replication=DEBUG"
             })
     static final class SetKeys extends ConfigEdit {
         @Override
@@ -96,6 +98,7 @@ public final class ConfigCommand {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config unset broker 2 log.retention.bytes",
+                "  tidemark config unset loggers 2 root",
                 "  tidemark config unset topic orders segment.ms --dry-run"
             })
     static final class UnsetKeys extends ConfigEdit {

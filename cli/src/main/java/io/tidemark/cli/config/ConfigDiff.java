@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "diff",
         description = {
-            "Compare the settings of brokers or topics.",
+            "Compare the settings of brokers, topics or groups.",
             "With cluster, compares all live brokers. Ids, racks, listeners and directories are "
                     + "ignored. Exit code 2 if any setting differs."
         },

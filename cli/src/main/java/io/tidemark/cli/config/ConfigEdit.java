@@ -10,6 +10,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.SettingsChange;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -78,6 +79,12 @@ abstract class ConfigEdit implements Callable<Integer> {
                                 new ConfigChange(ConfigTarget.brokerId(target.name()), set, unset), effect);
                     case topic ->
                         admin.alterTopic(new Wire.TopicAlteration(target.name(), set, List.copyOf(unset), effect));
+                    case group -> admin.alterGroupSettings(target.name(), new SettingsChange(set, unset), effect);
+                    case loggers ->
+                        admin.alterLogLevels(
+                                new ConfigReader(cluster, admin).address(target.name()),
+                                new SettingsChange(set, unset),
+                                effect);
                 });
     }
 }

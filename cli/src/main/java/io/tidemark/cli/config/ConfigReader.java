@@ -11,6 +11,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ClosestName;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
+import io.tidemark.model.Endpoint;
 import io.tidemark.model.PendingSetting;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,13 +44,22 @@ final class ConfigReader {
 
     /** For the cluster and for topics the controller's broker is asked, since its file has the defaults that decide. */
     List<ConfigEntry> read(ConfigTarget.Kind kind, String name) {
-        Metadata.Broker broker =
-                live(kind == ConfigTarget.Kind.broker ? ConfigTarget.brokerId(name) : metadata.controllerId());
         return switch (kind) {
-            case broker -> cluster.answer(WHAT, admin.describeConfigs(broker.client()));
-            case cluster -> shared(cluster.answer(WHAT, admin.describeConfigs(broker.client())));
-            case topic -> shared(cluster.answer(WHAT, admin.describeConfigs(broker.client(), name)));
+            case broker -> cluster.answer(WHAT, admin.describeConfigs(address(name)));
+            case cluster -> shared(cluster.answer(WHAT, admin.describeConfigs(controller())));
+            case topic -> shared(cluster.answer(WHAT, admin.describeConfigs(controller(), name)));
+            case group -> cluster.answer(WHAT, admin.describeGroupSettings(name));
+            case loggers -> cluster.answer(WHAT, admin.describeLogLevels(address(name)));
         };
+    }
+
+    /** Of the live broker with this id. */
+    Endpoint address(String brokerId) {
+        return live(ConfigTarget.brokerId(brokerId)).client();
+    }
+
+    private Endpoint controller() {
+        return live(metadata.controllerId()).client();
     }
 
     /** What a restart of that broker would take from its file. */

@@ -12,30 +12,36 @@ final class ConfigTarget {
     enum Kind {
         cluster,
         broker,
-        topic
+        topic,
+        group,
+        loggers
     }
 
-    @Parameters(index = "0", paramLabel = "cluster|broker|topic", description = "scope of the settings")
+    @Parameters(
+            index = "0",
+            paramLabel = "cluster|broker|topic|group|loggers",
+            description = "scope of the settings; loggers means the log levels of a broker")
     private Kind kind = Kind.cluster;
 
     @Parameters(
             index = "1..*",
             paramLabel = "ARG",
             description =
-                    "broker id or topic name (none for cluster), then any KEY or KEY=VALUE arguments; for diff, the ids or names to compare")
+                    "broker id, topic name or group id (none for cluster), then any KEY or KEY=VALUE arguments; for diff, the ids or names to compare")
     private List<String> words = new ArrayList<>();
 
     Kind kind() {
         return kind;
     }
 
-    /** The broker's id or the topic's name; empty for the cluster. */
+    /** The broker's id, the topic's name or the group's id; empty for the cluster. */
     String name() {
         if (kind == Kind.cluster) {
             return "";
         }
         if (words.isEmpty() || words.get(0).isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "the " + kind + " must be specified");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "the " + (kind == Kind.loggers ? Kind.broker : kind) + " must be specified");
         }
         return words.get(0);
     }

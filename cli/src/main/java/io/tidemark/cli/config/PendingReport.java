@@ -27,10 +27,10 @@ final class PendingReport {
 
     /** Answers the exit code. */
     static int run(ClusterOptions cluster, ConfigTarget target, Output output) {
-        if (target.kind() == ConfigTarget.Kind.topic) {
+        if (target.kind() != ConfigTarget.Kind.broker && target.kind() != ConfigTarget.Kind.cluster) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--pending-restart applies only to a broker or the cluster: topic settings never need a restart");
+                    "--pending-restart applies only to a broker or the cluster: other settings never need a restart");
         }
         var unused = target.arguments(0, 0, "nothing");
         if (target.kind() == ConfigTarget.Kind.broker) {

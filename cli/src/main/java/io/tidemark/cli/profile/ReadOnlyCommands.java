@@ -28,6 +28,7 @@ final class ReadOnlyCommands {
             "config describe",
             "config diff",
             "config get",
+            "config groups",
             "debug bundle",
             "dev status",
             "error",

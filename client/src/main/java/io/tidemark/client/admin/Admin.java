@@ -33,6 +33,7 @@ import io.tidemark.model.QuotaChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.SettingsChange;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.StrayRemoval;
@@ -336,6 +337,36 @@ public final class Admin implements AutoCloseable {
     /** Returns a topic's effective settings on one broker, including inherited ones, ordered by key. Not retried. */
     public CompletableFuture<List<ConfigEntry>> describeConfigs(Endpoint broker, String topic) {
         return askAt(broker, AdminRequests.describeConfigs(topic));
+    }
+
+    /** Returns a group's effective settings, ordered by key. The group need not exist. */
+    public CompletableFuture<List<ConfigEntry>> describeGroupSettings(String group) {
+        return ask(AdminRequests.describeGroupSettings(group));
+    }
+
+    /**
+     * Changes the setting overrides of a group, which need not exist. Returns all of its overrides once the change is
+     * durable. Fails with INVALID_CONFIG for an unknown key, or a value beyond the broker's bounds.
+     */
+    public CompletableFuture<SortedMap<String, String>> alterGroupSettings(
+            String group, SettingsChange change, Wire.Effect effect) {
+        return ask(AdminRequests.alterGroupSettings(group, change, effect));
+    }
+
+    /** Returns the ids of the groups that have setting overrides, in order. */
+    public CompletableFuture<List<String>> listGroupsWithSettings() {
+        return ask(AdminRequests.listGroupsWithSettings());
+    }
+
+    /** Returns one broker's log levels, as a setting for each logger, ordered by name. Not retried. */
+    public CompletableFuture<List<ConfigEntry>> describeLogLevels(Endpoint broker) {
+        return askAt(broker, AdminRequests.describeLogLevels());
+    }
+
+    /** Changes one broker's log levels until it stops. Returns all levels that are then overridden. Not retried. */
+    public CompletableFuture<SortedMap<String, String>> alterLogLevels(
+            Endpoint broker, SettingsChange change, Wire.Effect effect) {
+        return askAt(broker, AdminRequests.alterLogLevels(change, effect));
     }
 
     /**

@@ -29,6 +29,7 @@ import io.tidemark.model.QuotaChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.SettingsChange;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.StrayRemoval;
@@ -40,6 +41,8 @@ import io.tidemark.model.UserChange;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterGroupSettingsRequest;
+import io.tidemark.wire.v1.AlterLogLevelsRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.CheckStopRequest;
 import io.tidemark.wire.v1.CreateTopicRequest;
@@ -50,18 +53,22 @@ import io.tidemark.wire.v1.DeleteTopicRequest;
 import io.tidemark.wire.v1.DescribeAclsRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
+import io.tidemark.wire.v1.DescribeGroupSettingsRequest;
 import io.tidemark.wire.v1.DescribeHealthRequest;
+import io.tidemark.wire.v1.DescribeLogLevelsRequest;
 import io.tidemark.wire.v1.DescribeQuotasRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
 import io.tidemark.wire.v1.DescribeUsageRequest;
 import io.tidemark.wire.v1.DescribeUsersRequest;
 import io.tidemark.wire.v1.FindingServiceGrpc;
+import io.tidemark.wire.v1.ListGroupSettingsRequest;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
 import io.tidemark.wire.v1.ListStraysRequest;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.QuotaServiceGrpc;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
+import io.tidemark.wire.v1.SettingsServiceGrpc;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
 import io.tidemark.wire.v1.UpgradeFormatRequest;
@@ -313,6 +320,57 @@ public final class AdminRequests {
                 MetadataServiceGrpc.getDescribeConfigsMethod(),
                 DescribeConfigsRequest.newBuilder().setTopic(topic).build(),
                 BrokersMapper::entries);
+    }
+
+    /** Returns a group's settings. */
+    public static AdminRequest<?, ?, List<ConfigEntry>> describeGroupSettings(String group) {
+        return new AdminRequest<>(
+                SettingsServiceGrpc.getDescribeGroupSettingsMethod(),
+                DescribeGroupSettingsRequest.newBuilder().setGroup(group).build(),
+                BrokersMapper::entries);
+    }
+
+    /** Returns all overrides that the group has afterwards. */
+    public static AdminRequest<?, ?, SortedMap<String, String>> alterGroupSettings(
+            String group, SettingsChange change, Wire.Effect effect) {
+        return new AdminRequest<>(
+                SettingsServiceGrpc.getAlterGroupSettingsMethod(),
+                AlterGroupSettingsRequest.newBuilder()
+                        .setGroup(group)
+                        .putAllSet(change.set())
+                        .addAllUnset(change.unset())
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
+                        .build(),
+                response -> new TreeMap<>(response.getOverridesMap()));
+    }
+
+    /** Returns the ids of the groups that have overrides. */
+    public static AdminRequest<?, ?, List<String>> listGroupsWithSettings() {
+        return new AdminRequest<>(
+                SettingsServiceGrpc.getListGroupSettingsMethod(),
+                ListGroupSettingsRequest.getDefaultInstance(),
+                response -> List.copyOf(response.getGroupsList()));
+    }
+
+    /** Returns the loggers of the responding broker. */
+    public static AdminRequest<?, ?, List<ConfigEntry>> describeLogLevels() {
+        return new AdminRequest<>(
+                SettingsServiceGrpc.getDescribeLogLevelsMethod(),
+                DescribeLogLevelsRequest.getDefaultInstance(),
+                BrokersMapper::entries);
+    }
+
+    /** Returns all levels that are overridden afterwards. */
+    public static AdminRequest<?, ?, SortedMap<String, String>> alterLogLevels(
+            SettingsChange change, Wire.Effect effect) {
+        return new AdminRequest<>(
+                SettingsServiceGrpc.getAlterLogLevelsMethod(),
+                AlterLogLevelsRequest.newBuilder()
+                        .putAllSet(change.set())
+                        .addAllUnset(change.unset())
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
+                        .build(),
+                response -> new TreeMap<>(response.getOverridesMap()));
     }
 
     /** Returns the findings of the responding broker. */

@@ -20,6 +20,7 @@ import java.util.OptionalInt;
  * /topics/&lt;topic&gt;                        id, partitions as first placed     controller
  * /topics/&lt;topic&gt;/partitions/&lt;n&gt;/state   replicas, leader, ISR, epochs      controller
  * /config/brokers                        drained, removed, overrides        controller
+ * /config/groups                         overrides of all groups            any broker, by version
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
  * /admin/deletions/&lt;topic id&gt;            who has yet to delete a topic      controller
  * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
@@ -47,6 +48,7 @@ public final class ZkPaths {
     public static final String CONFIG = "/config";
     public static final String BROKER_POLICY = "/config/brokers";
     public static final String CONFIG_TOPICS = "/config/topics";
+    public static final String CONFIG_GROUPS = "/config/groups";
     public static final String ADMIN = "/admin";
     public static final String DELETIONS = "/admin/deletions";
     public static final String REASSIGNMENTS = "/admin/reassignments";

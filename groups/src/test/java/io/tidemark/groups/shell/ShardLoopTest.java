@@ -168,7 +168,7 @@ final class ShardLoopTest {
         SortedMap<String, Assigned> members = new TreeMap<>();
         for (int round = 0; round < 4; round++) {
             for (String id : List.of("a", "b", "c", "d")) {
-                Assigned last = members.getOrDefault(id, new Assigned(id, 0, 0, new TreeSet<>()));
+                Assigned last = members.getOrDefault(id, new Assigned(id, 0, 0, 0, new TreeSet<>()));
                 members.put(id, (Assigned) broker.heartbeat("g", id, last.epoch(), assignor, last.assignment())
                         .get(0));
                 assertThat(new HashSet<>(members.values().stream()

@@ -7,6 +7,7 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.groups.Bytes;
+import io.tidemark.groups.ConsumerTiming;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent.Commit;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
@@ -82,8 +83,7 @@ final class TestCoordinator {
                         1_000,
                         60_000,
                         3_000,
-                        10_000,
-                        1_000,
+                        group -> new ConsumerTiming(10_000, 1_000),
                         86_400_000,
                         600_000,
                         1_000,

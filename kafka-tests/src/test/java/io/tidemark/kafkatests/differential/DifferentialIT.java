@@ -71,6 +71,7 @@ class DifferentialIT {
                 "topics.txt",
                 "configs.txt",
                 "quotas.txt",
+                "settings.txt",
                 "security.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));

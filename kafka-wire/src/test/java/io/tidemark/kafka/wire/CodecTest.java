@@ -41,7 +41,8 @@ final class CodecTest {
                         Produce 0-13, Fetch 4-16, ListOffsets 1-7, \
                         OffsetForLeaderEpoch 2-4, InitProducerId 0-5, DescribeCluster 0-2, FindCoordinator 0-4, \
                         CreateTopics 2-7, DeleteTopics 1-6, CreatePartitions 0-3, DeleteRecords 0-2, \
-                        DescribeConfigs 1-4, AlterConfigs 0-2, IncrementalAlterConfigs 0-1, DescribeLogDirs 1-4, \
+                        DescribeConfigs 1-4, AlterConfigs 0-2, IncrementalAlterConfigs 0-1, \
+                        ListConfigResources 0-1, DescribeLogDirs 1-4, \
                         ElectLeaders 0-2, AlterPartitionReassignments 0-1, ListPartitionReassignments 0-0, \
                         DescribeAcls 1-3, CreateAcls 1-3, DeleteAcls 1-3, SaslHandshake 0-1, SaslAuthenticate 0-2, \
                         DescribeClientQuotas 0-1, AlterClientQuotas 0-1, \

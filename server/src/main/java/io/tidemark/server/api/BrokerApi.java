@@ -7,6 +7,7 @@ public record BrokerApi(
         OffsetsApi offsets,
         MetadataApi metadata,
         AdminApi admin,
+        SettingsApi settings,
         AclApi acls,
         UserApi users,
         QuotaApi quotas,

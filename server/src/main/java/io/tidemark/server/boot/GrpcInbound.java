@@ -1,10 +1,13 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.coordination.broker.AclStore;
+import io.tidemark.coordination.broker.GroupSettingsStore;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.server.api.AclApi;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
+import io.tidemark.server.api.SettingsApi;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.RequestLayer;
@@ -17,6 +20,8 @@ import io.tidemark.server.peer.GrpcControllerChannel;
 import io.tidemark.server.peer.GrpcLeaderRoute;
 import io.tidemark.server.peer.GrpcPinger;
 import io.tidemark.server.peer.PeerConnections;
+import io.tidemark.server.settings.GroupOverrides;
+import io.tidemark.server.settings.LogLevels;
 import java.io.IOException;
 
 /** What a broker process needs before it listens: the cluster's ACLs, users and quotas, and the routes of requests that it forwards. */
@@ -29,6 +34,7 @@ final class GrpcInbound implements Transport.Inbound {
     private final ClusterQuotas quotas;
     private final LocalLeader leader;
     private final GroupLags lags;
+    private final SettingsApi settings;
 
     /** The parts of the outgoing side that requests use. */
     record Outbound(
@@ -52,6 +58,17 @@ final class GrpcInbound implements Transport.Inbound {
         quotas = ClusterQuotas.watch(host.runtime(), host.zooKeeper().access());
         leader = new LocalLeader(broker.replication().deletions()::delete);
         lags = new GroupLags(host, broker, outbound.connections());
+        settings = watchSettings(host, broker.groupOverrides());
+    }
+
+    /** Does not wait: ZooKeeper answers in order, so the overrides arrive before the broker's registration is confirmed. */
+    private static SettingsApi watchSettings(GrpcTransport.Host host, GroupOverrides groups) {
+        var zooKeeper = host.zooKeeper().access();
+        GroupSettingsStore store = new GroupSettingsStore(zooKeeper.session(), zooKeeper.loop(), groups::adopt);
+        UnreadableItems.register(host.runtime().registry(), "group_settings", store::unreadable);
+        store.start();
+        LogLevels levels = host.runtime().isEmbedded() ? LogLevels.ofEmbeddedBroker() : LogLevels.ofProcess();
+        return new SettingsApi(host.config().brokerId(), store::alter, groups, levels, host.metadata()::view);
     }
 
     @Override
@@ -60,6 +77,7 @@ final class GrpcInbound implements Transport.Inbound {
                 outbound.channel(),
                 new GrpcLeaderRoute(host.config().brokerId(), leader, host.metadata(), outbound.connections()),
                 lags.cluster(),
+                settings,
                 new AclApi(acls::alter, host.security()::policy),
                 users.api(host.security()::policy),
                 quotas,

@@ -21,6 +21,7 @@ import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.FindingService;
 import io.tidemark.server.grpc.control.LagService;
 import io.tidemark.server.grpc.control.QuotaService;
+import io.tidemark.server.grpc.control.SettingsService;
 import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
@@ -87,8 +88,7 @@ final class Listeners {
         plainAccess = plainAccess(host, components.broker().identity().clusterId());
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         plain = plainService(runtime, clients);
-        groupMethods =
-                new GroupMethods(api.groups(), api.metadata(), config.groups().consumerSessionTimeoutMs());
+        groupMethods = new GroupMethods(api.groups(), api.metadata());
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
                                 config.clientListener().bind(),
@@ -134,6 +134,7 @@ final class Listeners {
         services.addAll(List.of(
                 new AdminService(api.admin(), clients),
                 new UnaryService(new TransactionMethods(api.transactions(), api.groups(), api.metadata()), clients),
+                new SettingsService(api.settings(), clients),
                 new LagService(api.lag(), clients),
                 new FindingService(api.health(), clients),
                 new AclService(api.acls(), clients),

@@ -15,6 +15,7 @@ import io.tidemark.server.health.HealthChecks;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.restore.MissingTopics;
+import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.txn.TxnService;
 import java.time.Duration;
 import java.util.List;
@@ -221,6 +222,10 @@ public final class BrokerAssembly {
 
     public GroupCoordinator groups() {
         return groups.coordinator();
+    }
+
+    public GroupOverrides groupOverrides() {
+        return groups.overrides();
     }
 
     public MissingTopics missingTopics() {

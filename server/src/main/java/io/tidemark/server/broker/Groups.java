@@ -11,6 +11,7 @@ import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.InternalTopicSpec;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.restore.MissingTopics;
+import io.tidemark.server.settings.GroupOverrides;
 import java.util.function.Consumer;
 
 /** The group coordinator, bound to this broker's configuration, metadata and replicas. */
@@ -19,6 +20,7 @@ final class Groups {
     private final CoordinatorTopic topic;
     private final ShardLoop coordinator;
     private final GroupTopics topics;
+    private final GroupOverrides overrides;
 
     Groups(BrokerContext context, Replicas replicas, Transport.Peers peers, MissingTopics missing) {
         BrokerEnvironment environment = context.environment();
@@ -26,20 +28,21 @@ final class Groups {
         metadata = context.metadata();
         topic = new CoordinatorTopic(InternalTopicSpec.offsets(context.config()), context, replicas, peers, missing);
         topics = new GroupTopics(missing::isGone);
+        overrides =
+                new GroupOverrides(context.config().brokerId(), context.config().texts());
         coordinator = new ShardLoop(
                 CoordinatorTopic.host(context, "groups"),
-                settings(config, environment.budget().heapBytes()),
+                settings(config, overrides, environment.budget().heapBytes()),
                 config.commitTimeout(),
                 this::find);
     }
 
-    private static GroupSettings settings(GroupsConfig config, long heapBytes) {
+    private static GroupSettings settings(GroupsConfig config, GroupOverrides overrides, long heapBytes) {
         return new GroupSettings(
                 config.minSessionTimeoutMs(),
                 config.maxSessionTimeoutMs(),
                 config.initialRebalanceDelayMs(),
-                config.consumerSessionTimeoutMs(),
-                config.consumerHeartbeatIntervalMs(),
+                overrides::timing,
                 config.retention().toMillis(),
                 config.retentionCheckInterval().toMillis(),
                 config.maxGroupSize(),
@@ -72,6 +75,10 @@ final class Groups {
 
     CoordinatorTopic topic() {
         return topic;
+    }
+
+    GroupOverrides overrides() {
+        return overrides;
     }
 
     ShardLoop coordinator() {

@@ -73,6 +73,7 @@ public final class RequestLayer {
                 new OffsetsApi(OffsetsPort.of(replicas), timeSearches, EpochEndsPort.of(replicas)),
                 metadataApi(ports),
                 adminApi(ports),
+                ports.settings(),
                 ports.acls(),
                 ports.users(),
                 new QuotaApi(ports.quotas(), throttling()::usage),

@@ -6,6 +6,7 @@ import io.tidemark.server.api.AclApi;
 import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.LeaderRoute;
 import io.tidemark.server.api.QuotaApi;
+import io.tidemark.server.api.SettingsApi;
 import io.tidemark.server.api.UserApi;
 import io.tidemark.server.lag.ClusterLags;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ public record RequestPorts(
         AdminRoute controller,
         LeaderRoute leaders,
         ClusterLags lags,
+        SettingsApi settings,
         AclApi acls,
         UserApi users,
         QuotaApi.Store quotas,

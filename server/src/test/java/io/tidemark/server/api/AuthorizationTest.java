@@ -25,6 +25,7 @@ import io.tidemark.model.Finding;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.Principal;
 import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.SettingsChange;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -39,6 +40,9 @@ import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.lag.ClusterLags;
 import io.tidemark.server.lag.LagRoute;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.settings.GroupOverrides;
+import io.tidemark.server.settings.LogLevels;
+import io.tidemark.server.settings.SettingRefusal;
 import io.tidemark.server.txn.TxnService;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
@@ -51,6 +55,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -90,6 +95,12 @@ final class AuthorizationTest {
                     new StrayCalls(spy(Supplier.class), spy(Consumer.class), spy(Executor.class)),
                     new PartitionChanges(() -> ClusterView.EMPTY, new TopicDefaults(1, 1, 1, false)),
                     new ManualScheduler(new ManualClock())),
+            new SettingsApi(
+                    1,
+                    spy(SettingsApi.Store.class),
+                    new GroupOverrides(1, Map.of()),
+                    spy(LogLevels.class),
+                    spy(Supplier.class)),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
             new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),
             new QuotaApi(spy(QuotaApi.Store.class), spy(Supplier.class)),
@@ -107,7 +118,7 @@ final class AuthorizationTest {
 
     @FunctionalInterface
     private interface Call {
-        void run() throws NotAuthorizedException;
+        void run() throws NotAuthorizedException, SettingRefusal;
     }
 
     /** The names of the public methods of each part of {@link BrokerApi}. */
@@ -134,7 +145,7 @@ final class AuthorizationTest {
     // Fails if: an operation reaches its handler before it checks the caller, or a new one has no case here
     @ParameterizedTest
     @MethodSource("operations")
-    void shouldRefuseACallerWithoutTheRight(String operation) {
+    void shouldRefuseACallerWithoutTheRight(String operation) throws SettingRefusal {
         try {
             call(operation).run();
         } catch (NotAuthorizedException e) {
@@ -301,6 +312,19 @@ final class AuthorizationTest {
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "LagApi.describe" -> () -> api.lag().describe(caller, "group", lag -> {});
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
+            default -> settingsCall(operation);
+        };
+    }
+
+    private Call settingsCall(String operation) {
+        SettingsChange change = new SettingsChange(new TreeMap<>(), new TreeSet<>());
+        return switch (operation) {
+            case "SettingsApi.describeGroup" -> () -> api.settings().describeGroup(caller, "secret");
+            case "SettingsApi.listGroups" -> () -> api.settings().listGroups(caller);
+            case "SettingsApi.alterGroup" ->
+                () -> api.settings().alterGroup(caller, "secret", change, false, done -> {});
+            case "SettingsApi.describeLoggers" -> () -> api.settings().describeLoggers(caller);
+            case "SettingsApi.alterLoggers" -> () -> api.settings().alterLoggers(caller, change, false);
             default -> securityCall(operation);
         };
     }

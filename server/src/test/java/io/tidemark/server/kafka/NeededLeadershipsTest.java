@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 final class NeededLeadershipsTest {
     private static final BrokerApi NO_API =
-            new BrokerApi(null, null, null, null, null, null, null, null, null, null, null, null);
+            new BrokerApi(null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     private final PendingPush push = takeoverOf("t");
 

@@ -13,7 +13,6 @@ import io.tidemark.server.grpc.group.GroupMethods;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
-import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.client.ClientLife;
 import io.tidemark.sim.client.GroupListener;
 import io.tidemark.wire.v1.GroupHeartbeatRequest;
@@ -61,7 +60,7 @@ final class GroupClient implements GroupListener {
 
     private static GroupMethods methods(SimHost host, GroupCoordinator coordinator) {
         return new GroupMethods(
-                host.running().groupApi(coordinator), host.running().api().metadata(), SimSettings.GROUP_SESSION_MS);
+                host.running().groupApi(coordinator), host.running().api().metadata());
     }
 
     /** Runs a request at the coordinator. A request without a response gets COORDINATOR_NOT_AVAILABLE. */

@@ -18,7 +18,6 @@ import io.tidemark.server.grpc.group.GroupMethods;
 import io.tidemark.server.grpc.txn.TransactionMethods;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
-import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.client.GroupListener;
 import io.tidemark.sim.client.SimClientTransport;
 import io.tidemark.wire.v1.EndTransactionRequest;
@@ -81,7 +80,7 @@ final class NativeProducer implements TxnProducer, GroupListener {
                 reply -> {
                     BrokerApi api = host.running().api();
                     UnaryService.Methods methods = request.message() instanceof FindCoordinatorRequest
-                            ? new GroupMethods(api.groups(), api.metadata(), SimSettings.GROUP_SESSION_MS)
+                            ? new GroupMethods(api.groups(), api.metadata())
                             : new TransactionMethods(api.transactions(), api.groups(), api.metadata());
                     var unused = methods.call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
                 },

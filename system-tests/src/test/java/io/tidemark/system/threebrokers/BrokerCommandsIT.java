@@ -116,6 +116,22 @@ final class BrokerCommandsIT {
     }
 
     @Test
+    void shouldChangeTheSettingsOfAGroupAndTheLogLevelsOfABroker() {
+        expect(0, "config set group tuned consumer.session.timeout.ms=50s");
+        eventually("config describe group tuned -o jsonl", "\"value\":\"50000\",\"source\":\"group\"");
+        eventually("config groups", "tuned");
+        assertThat(expect(0, "config unset group tuned consumer.session.timeout.ms"))
+                .contains("no overrides");
+
+        assertThat(expect(0, "config set loggers 2 root=debug io.tidemark.server=trace"))
+                .contains("has {io.tidemark.server=TRACE, root=DEBUG}");
+        assertThat(expect(0, "config describe loggers 2"))
+                .containsPattern("io.tidemark.server.boot +default +live +TRACE")
+                .doesNotContainPattern("(?m)^(?!io\\.tidemark|root).* (DEBUG|TRACE)");
+        assertThat(expect(0, "config unset loggers 2 root io.tidemark.server")).contains("no overrides");
+    }
+
+    @Test
     void shouldResumeARollingRestartWhereItFailed() throws Exception {
         String restart =
                 "broker rolling-restart --checks 1 --interval 0 -o name --journal " + directory.resolve("journal");

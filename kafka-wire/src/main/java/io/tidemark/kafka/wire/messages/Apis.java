@@ -23,6 +23,7 @@ public final class Apis {
             DescribeConfigsMessages.API,
             AlterConfigsMessages.API,
             IncrementalAlterConfigsMessages.API,
+            ListConfigResourcesMessages.API,
             DescribeLogDirsMessages.API,
             ElectLeadersMessages.API,
             AlterPartitionReassignmentsMessages.API,

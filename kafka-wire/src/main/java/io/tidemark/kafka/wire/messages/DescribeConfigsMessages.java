@@ -8,7 +8,7 @@ import io.tidemark.kafka.wire.WireWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** DescribeConfigs: the settings of topics and brokers. */
+/** DescribeConfigs: the settings of topics, brokers and groups, and log levels. */
 public final class DescribeConfigsMessages {
     public static final Api<Request, Response> API =
             new Codec<>(32, "DescribeConfigs", 1, 4, 4, Request::read, Response::write);
@@ -22,7 +22,7 @@ public final class DescribeConfigsMessages {
         }
     }
 
-    /** A topic (type 2) or broker (type 4), and the keys to show; null for all. */
+    /** A topic (type 2), broker (4), broker's loggers (8) or group (32), and the keys to show; null for all. */
     public record Resource(
             int resourceType, String resourceName, @Nullable List<String> configurationKeys) {
         private static Resource read(WireReader in) {

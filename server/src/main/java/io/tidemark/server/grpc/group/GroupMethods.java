@@ -44,13 +44,10 @@ public final class GroupMethods implements UnaryService.Methods {
 
     private final GroupApi api;
     private final MetadataApi metadata;
-    private final int sessionTimeoutMs;
 
-    /** @param sessionTimeoutMs that this broker's coordinator gives to members of KIP-848 */
-    public GroupMethods(GroupApi api, MetadataApi metadata, int sessionTimeoutMs) {
+    public GroupMethods(GroupApi api, MetadataApi metadata) {
         this.api = api;
         this.metadata = metadata;
-        this.sessionTimeoutMs = sessionTimeoutMs;
     }
 
     @Override
@@ -123,7 +120,7 @@ public final class GroupMethods implements UnaryService.Methods {
         if (response instanceof Response.Located located) {
             return GroupResponseMapper.located(metadata, caller, located.brokerId());
         } else if (response instanceof Response.Assigned assigned) {
-            return GroupResponseMapper.assigned(assigned, sessionTimeoutMs, names);
+            return GroupResponseMapper.assigned(assigned, names);
         } else if (response instanceof Response.PartitionResults results) {
             return request instanceof CommitOffsetsRequest
                     ? CommitOffsetsResponse.newBuilder()

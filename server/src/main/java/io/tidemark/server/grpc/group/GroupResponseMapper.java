@@ -66,12 +66,11 @@ public final class GroupResponseMapper {
                         .build();
     }
 
-    static GroupHeartbeatResponse assigned(
-            Response.Assigned assigned, int sessionTimeoutMs, Function<TopicId, String> names) {
+    static GroupHeartbeatResponse assigned(Response.Assigned assigned, Function<TopicId, String> names) {
         GroupHeartbeatResponse.Builder wire = GroupHeartbeatResponse.newBuilder()
                 .setMemberEpoch(assigned.epoch())
                 .setHeartbeatIntervalMs(assigned.heartbeatIntervalMs())
-                .setSessionTimeoutMs(sessionTimeoutMs);
+                .setSessionTimeoutMs(assigned.sessionTimeoutMs());
         if (assigned.assignment() != null) {
             wire.setAssignment(assignment(assigned.assignment(), names));
         }

@@ -21,11 +21,13 @@ import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ClusterMetadata;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.NotAuthorizedException;
+import io.tidemark.server.api.SettingsApi;
 import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.PartitionQuota;
 import io.tidemark.server.kafka.common.AdminCalls;
 import io.tidemark.server.kafka.common.AdminErrors;
+import io.tidemark.server.settings.SettingRefusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,6 +76,12 @@ final class AdminJob {
         V run(BrokerApi api, Caller caller) throws NotAuthorizedException;
     }
 
+    /** An operation on the settings of groups or on log levels. */
+    @FunctionalInterface
+    interface OnSettings<V> {
+        V run(SettingsApi api, Caller caller) throws NotAuthorizedException, SettingRefusal;
+    }
+
     AdminJob(BrokerApi api, Scheduler scheduler, Clock clock, Exchange<?> exchange, int timeoutMs) {
         this.api = api;
         this.scheduler = scheduler;
@@ -110,6 +118,16 @@ final class AdminJob {
         } catch (NotAuthorizedException e) {
             throw new Refusal(denied(resource), String.valueOf(e.getMessage()));
         }
+    }
+
+    <V> V settings(ResourceType resource, OnSettings<V> operation) {
+        return ask(resource, (broker, caller) -> {
+            try {
+                return operation.run(broker.settings(), caller);
+            } catch (SettingRefusal e) {
+                throw new Refusal(AdminErrors.ofCluster(e.error()), String.valueOf(e.getMessage()));
+            }
+        });
     }
 
     /** The settings of a topic, or of this broker if {@code topic} is null. */
@@ -255,8 +273,10 @@ final class AdminJob {
     }
 
     private static KafkaError denied(ResourceType resource) {
-        return resource == ResourceType.TOPIC
-                ? KafkaError.TOPIC_AUTHORIZATION_FAILED
-                : KafkaError.CLUSTER_AUTHORIZATION_FAILED;
+        return switch (resource) {
+            case TOPIC -> KafkaError.TOPIC_AUTHORIZATION_FAILED;
+            case GROUP -> KafkaError.GROUP_AUTHORIZATION_FAILED;
+            default -> KafkaError.CLUSTER_AUTHORIZATION_FAILED;
+        };
     }
 }

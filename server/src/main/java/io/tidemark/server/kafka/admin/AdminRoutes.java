@@ -14,6 +14,7 @@ import io.tidemark.kafka.wire.messages.DescribeConfigsMessages;
 import io.tidemark.kafka.wire.messages.DescribeLogDirsMessages;
 import io.tidemark.kafka.wire.messages.ElectLeadersMessages;
 import io.tidemark.kafka.wire.messages.IncrementalAlterConfigsMessages;
+import io.tidemark.kafka.wire.messages.ListConfigResourcesMessages;
 import io.tidemark.kafka.wire.messages.ListPartitionReassignmentsMessages;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Randomness;
@@ -59,6 +60,7 @@ public final class AdminRoutes {
                 routes.of(DescribeConfigsMessages.API, new ConfigDescriptions(brokerId)::describe),
                 routes.of(AlterConfigsMessages.API, configs::replace),
                 routes.of(IncrementalAlterConfigsMessages.API, configs::alter),
+                routes.of(ListConfigResourcesMessages.API, ConfigListing::list),
                 routes.of(DescribeLogDirsMessages.API, LogDirDescriptions::describe),
                 routes.of(ElectLeadersMessages.API, ElectLeadersMessages.Request::timeoutMs, Elections::elect),
                 routes.of(

@@ -66,25 +66,45 @@ final class ConfigChanges {
 
     private CompletableFuture<ResourceResult> alter(
             Resource named, boolean replaceAll, boolean validateOnly, AdminJob job) {
+        CompletableFuture<?> changed = switch (named.resourceType()) {
+            case ConfigResource.GROUP_TYPE -> {
+                job.require(Access.toGroup(Operation.ALTER_CONFIGS, named.resourceName()));
+                yield GroupConfigs.alter(change(named, replaceAll, validateOnly).build(), job);
+            }
+            case ConfigResource.LOGGER_TYPE -> {
+                job.require(Access.toCluster(Operation.ALTER_CONFIGS));
+                new LoggerConfigs(brokerId)
+                        .alter(change(named, replaceAll, validateOnly).build(), job);
+                yield CompletableFuture.completedFuture(true);
+            }
+            default -> alterAtController(named, replaceAll, validateOnly, job);
+        };
+        return changed.thenApply(unused -> result(named, KafkaError.NONE, null));
+    }
+
+    private CompletableFuture<?> alterAtController(
+            Resource named, boolean replaceAll, boolean validateOnly, AdminJob job) {
         ConfigResource resource = ConfigResource.of(named.resourceType(), named.resourceName(), brokerId);
         boolean isTopic = resource.source() == Source.TOPIC;
         job.require(
                 isTopic
                         ? Access.toTopic(Operation.ALTER_CONFIGS, resource.name())
                         : Access.toCluster(Operation.ALTER_CONFIGS));
-        AlterTopicRequest change = (isTopic ? substituted(change(named)) : change(named))
-                .setReplaceAll(replaceAll)
-                .setValidateOnly(validateOnly)
-                .build();
-        CompletableFuture<?> changed = isTopic
-                ? job.call(ResourceType.TOPIC, AdminRequest.RECONFIGURE_TOPIC, change)
-                : alterBrokers(resource, change, job);
-        return changed.thenApply(unused -> result(named, KafkaError.NONE, null));
+        AlterTopicRequest.Builder change = change(named, replaceAll, validateOnly);
+        return isTopic
+                ? job.call(
+                        ResourceType.TOPIC,
+                        AdminRequest.RECONFIGURE_TOPIC,
+                        substituted(change).build())
+                : alterBrokers(resource, change.build(), job);
     }
 
-    private static AlterTopicRequest.Builder change(Resource resource) {
-        AlterTopicRequest.Builder change =
-                AlterTopicRequest.newBuilder().setName(resource.resourceName()).setIgnoreAbsent(true);
+    private static AlterTopicRequest.Builder change(Resource resource, boolean replaceAll, boolean validateOnly) {
+        AlterTopicRequest.Builder change = AlterTopicRequest.newBuilder()
+                .setName(resource.resourceName())
+                .setIgnoreAbsent(true)
+                .setReplaceAll(replaceAll)
+                .setValidateOnly(validateOnly);
         for (List<Config> group : Duplicates.group(resource.configs(), Config::name)) {
             Config config =
                     Duplicates.only(group, "resource's key \"" + group.get(0).name() + "\"");

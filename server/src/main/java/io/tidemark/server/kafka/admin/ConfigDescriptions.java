@@ -42,19 +42,29 @@ final class ConfigDescriptions {
     }
 
     private List<ConfigResult> describe(List<Resource> mentions, Request request, AdminJob job) {
-        ConfigResource resource = ConfigResource.of(
-                mentions.get(0).resourceType(), mentions.get(0).resourceName(), brokerId);
-        boolean isTopic = resource.source() == Source.TOPIC;
-        if (isTopic && !TopicNames.isLegal(resource.name())) {
-            throw new Refusal(KafkaError.INVALID_TOPIC_EXCEPTION, "not a legal topic name: " + resource.name());
-        }
         List<List<String>> filters = mentions.stream()
                 .map(each -> Objects.requireNonNullElse(each.configurationKeys(), List.<String>of()))
                 .toList();
         boolean wantsAll = filters.contains(List.of());
         Set<String> keys = filters.stream().flatMap(List::stream).collect(Collectors.toSet());
+        String name = mentions.get(0).resourceName();
+        List<ConfigResult> all = switch (mentions.get(0).resourceType()) {
+            case ConfigResource.GROUP_TYPE ->
+                GroupConfigs.describe(name, request.includeSynonyms(), request.includeDocumentation(), job);
+            case ConfigResource.LOGGER_TYPE -> new LoggerConfigs(brokerId).describe(name, job);
+            default -> describe(ConfigResource.of(mentions.get(0).resourceType(), name, brokerId), request, job);
+        };
+        return all.stream()
+                .filter(each -> wantsAll || keys.contains(each.name()))
+                .toList();
+    }
+
+    private static List<ConfigResult> describe(ConfigResource resource, Request request, AdminJob job) {
+        boolean isTopic = resource.source() == Source.TOPIC;
+        if (isTopic && !TopicNames.isLegal(resource.name())) {
+            throw new Refusal(KafkaError.INVALID_TOPIC_EXCEPTION, "not a legal topic name: " + resource.name());
+        }
         return resource.entries(job).stream()
-                .filter(entry -> wantsAll || keys.contains(entry.key()))
                 .map(entry -> describe(
                         entry,
                         isTopic ? KafkaConfigs.brokerKey(entry.key()).orElse(entry.key()) : entry.key(),
@@ -90,13 +100,14 @@ final class ConfigDescriptions {
     }
 
     /** The id of Kafka's ConfigSource. */
-    private static int code(Source source) {
+    static int code(Source source) {
         return switch (source) {
             case TOPIC -> 1;
             case BROKER -> 2;
             case CLUSTER -> 3;
             case FILE -> 4;
             case DEFAULT -> 5;
+            case GROUP -> 8;
         };
     }
 

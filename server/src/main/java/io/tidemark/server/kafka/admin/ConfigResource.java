@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What the settings in a request belong to.
+ * The topic or broker that the settings in a request belong to; {@link GroupConfigs} and {@link LoggerConfigs} serve the other types.
  *
  * @param source TOPIC, BROKER, or CLUSTER for the defaults of all brokers, which Kafka names as the broker ""
  */
 record ConfigResource(Source source, String name) {
-    private static final int TOPIC_TYPE = 2;
-    private static final int BROKER_TYPE = 4;
+    static final int TOPIC_TYPE = 2;
+    static final int BROKER_TYPE = 4;
+    static final int LOGGER_TYPE = 8;
+    static final int CLIENT_METRICS_TYPE = 16;
+    static final int GROUP_TYPE = 32;
 
     /** Refuses other types of resource, and, as Kafka does, a broker other than this one. */
     static ConfigResource of(int type, String name, int brokerId) {
@@ -25,7 +28,8 @@ record ConfigResource(Source source, String name) {
         if (type != BROKER_TYPE) {
             throw new Refusal(
                     KafkaError.INVALID_REQUEST,
-                    "resource type " + type + " is not supported: only topics and brokers have settings");
+                    "resource type " + type
+                            + " is not supported: only topics, brokers, their loggers and groups have settings");
         }
         if (!name.isEmpty() && !name.equals(Integer.toString(brokerId))) {
             throw new Refusal(

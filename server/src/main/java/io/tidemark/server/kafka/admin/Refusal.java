@@ -25,7 +25,8 @@ final class Refusal extends RuntimeException {
     /** The label for the request metrics, which count in Tidemark's codes. */
     ErrorCode outcome() {
         return switch (error) {
-            case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> ErrorCode.AUTHORIZATION_FAILED;
+            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
+                ErrorCode.AUTHORIZATION_FAILED;
             case UNKNOWN_TOPIC_ID -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
             default ->
                 Stream.of(ErrorCode.values())

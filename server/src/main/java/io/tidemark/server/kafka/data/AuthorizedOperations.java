@@ -34,7 +34,9 @@ public final class AuthorizedOperations {
     public static int ofGroup(Caller caller, String group) {
         return bits(caller, Access.toGroup(Operation.READ, group), READ)
                 | bits(caller, Access.toGroup(Operation.DELETE, group), DELETE)
-                | bits(caller, Access.toGroup(Operation.DESCRIBE, group), DESCRIBE);
+                | bits(caller, Access.toGroup(Operation.DESCRIBE, group), DESCRIBE)
+                | bits(caller, Access.toGroup(Operation.DESCRIBE_CONFIGS, group), DESCRIBE_CONFIGS)
+                | bits(caller, Access.toGroup(Operation.ALTER_CONFIGS, group), ALTER_CONFIGS);
     }
 
     /** None for a caller that may not describe the cluster. */

@@ -26,6 +26,7 @@ import io.tidemark.wire.v1.CommitOffsetsRequest;
 import io.tidemark.wire.v1.DescribeGroupResponse;
 import io.tidemark.wire.v1.FindCoordinatorRequest;
 import io.tidemark.wire.v1.GroupHeartbeatRequest;
+import io.tidemark.wire.v1.GroupHeartbeatResponse;
 import io.tidemark.wire.v1.GroupPartitions;
 import io.tidemark.wire.v1.GroupServiceGrpc;
 import java.lang.reflect.Proxy;
@@ -45,8 +46,7 @@ final class GroupMethodsTest {
     private final List<Object> submitted = new ArrayList<>();
     private final GroupMethods methods = new GroupMethods(
             new GroupApi(coordinator(), () -> view, Runnable::run, new ManualScheduler(new ManualClock()), () -> {}),
-            new MetadataApi(() -> view, "cluster", 1, Map.of(), null),
-            45_000);
+            new MetadataApi(() -> view, "cluster", 1, Map.of(), null));
     private Response next = new Response.PartitionResults(new TreeMap<>());
 
     @SuppressWarnings("unchecked") // the last argument is the callback
@@ -75,6 +75,17 @@ final class GroupMethodsTest {
 
     private ErrorCode send(CommitOffsetsRequest.Builder request) {
         return call(GroupServiceGrpc.getCommitOffsetsMethod(), request.build());
+    }
+
+    @Test
+    void shouldTellAMemberTheSessionThatItsCoordinatorGaveIt() {
+        next = new Response.Assigned("m", 1, 50_000, 7_000, null);
+        List<GroupHeartbeatResponse> responses = new ArrayList<>();
+
+        methods.call(Caller.ANONYMOUS, "", GroupServiceGrpc.getHeartbeatMethod(), join().build(), responses::add);
+
+        assertThat(responses.get(0).getSessionTimeoutMs()).isEqualTo(50_000);
+        assertThat(responses.get(0).getHeartbeatIntervalMs()).isEqualTo(7_000);
     }
 
     private static GroupHeartbeatRequest.Builder join() {

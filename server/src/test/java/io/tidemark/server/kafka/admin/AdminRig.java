@@ -32,10 +32,13 @@ import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.PartitionChanges;
 import io.tidemark.server.api.ReadYourWritesRoute;
+import io.tidemark.server.api.SettingsApi;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.common.RecordingExchange;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.PendingPush;
+import io.tidemark.server.settings.GroupOverrides;
+import io.tidemark.server.settings.LogLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +102,7 @@ final class AdminRig {
                     null,
                     new PartitionChanges(this::view, new TopicDefaults(4, 2, 1, false)),
                     scheduler),
+            new SettingsApi(1, null, new GroupOverrides(1, Map.of()), LogLevels.ofEmbeddedBroker(), this::view),
             new AclApi(this::store, this::aclPolicy),
             null,
             null,

@@ -20,6 +20,7 @@ import io.tidemark.kafka.wire.messages.DescribeConfigsMessages;
 import io.tidemark.kafka.wire.messages.DescribeLogDirsMessages;
 import io.tidemark.kafka.wire.messages.ElectLeadersMessages;
 import io.tidemark.kafka.wire.messages.IncrementalAlterConfigsMessages;
+import io.tidemark.kafka.wire.messages.ListConfigResourcesMessages;
 import io.tidemark.kafka.wire.messages.ListPartitionReassignmentsMessages;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
@@ -92,6 +93,16 @@ final class AdminRightsTest {
                 describe(4, "", cluster),
                 replace(4, "1", cluster),
                 alter(4, "", cluster),
+                describe(8, "1", cluster),
+                alter(8, "1", cluster),
+                describe(32, "g", KafkaError.GROUP_AUTHORIZATION_FAILED),
+                replace(32, "g", KafkaError.GROUP_AUTHORIZATION_FAILED),
+                alter(32, "g", KafkaError.GROUP_AUTHORIZATION_FAILED),
+                new Case<>(
+                        ListConfigResourcesMessages.API,
+                        new ListConfigResourcesMessages.Request(List.of(2)),
+                        cluster,
+                        NO_RIGHT),
                 new Case<>(DescribeLogDirsMessages.API, new DescribeLogDirsMessages.Request(null), cluster, NO_RIGHT),
                 new Case<>(ElectLeadersMessages.API, new ElectLeadersMessages.Request(0, null, 0), cluster, READ_ONLY),
                 new Case<>(

@@ -252,6 +252,7 @@ final class TransientErrorsTest {
                 null,
                 null,
                 null,
+                null,
                 groups,
                 null,
                 transactions,

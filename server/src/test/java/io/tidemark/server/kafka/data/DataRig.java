@@ -151,6 +151,7 @@ final class DataRig {
                 null,
                 null,
                 null,
+                null,
                 new TransactionApi(null, this::view),
                 null);
         ConsumerSessions sessions =

@@ -78,6 +78,7 @@ final class GroupRoutesTest {
                     null,
                     null,
                     null,
+                    null,
                     new GroupApi(new WaitingCoordinator(), GroupRoutesTest::view, Runnable::run, null, () -> {}),
                     null,
                     null,

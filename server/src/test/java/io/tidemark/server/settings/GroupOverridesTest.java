@@ -1,0 +1,82 @@
+package io.tidemark.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.groups.ConsumerTiming;
+import io.tidemark.model.ConfigEntry;
+import io.tidemark.model.ConfigEntry.Source;
+import io.tidemark.model.SettingsChange;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class GroupOverridesTest {
+    private static final String SESSION = "consumer.session.timeout.ms";
+    private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
+
+    private final GroupOverrides stock = new GroupOverrides(1, Map.of());
+
+    private static SettingsChange set(String key, String value) {
+        return new SettingsChange(new TreeMap<>(Map.of(key, value)), new TreeSet<>());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "consumer.session.timeout.ms, 44999, from 45000 to 60000",
+        "consumer.session.timeout.ms, 60001, group.consumer.max.session.timeout.ms",
+        "consumer.session.timeout.ms, 4295017296, must be an integer",
+        "consumer.heartbeat.interval.ms, '', from 5000 to 15000",
+        "share.auto.offset.reset, earliest, share groups and streams groups are not supported",
+        "streams.num.standby.replicas, 1, share groups and streams groups are not supported",
+        "consumer.assignment.interval.ms, 1000, each assignment at once",
+        "session.timeout.ms, 50000, a group's settings are consumer.heartbeat.interval.ms and"
+    })
+    void shouldSayWhyItRefusesAValue(String key, String value, String reason) {
+        assertThatThrownBy(() -> stock.checked(set(key, value)))
+                .isInstanceOf(SettingRefusal.class)
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void shouldAcceptUnitsAndWidenTheBoundsToTheBrokersOwnValue() throws SettingRefusal {
+        GroupOverrides patient = new GroupOverrides(1, Map.of("group." + SESSION, "5m"));
+
+        assertThat(patient.checked(set(SESSION, " 5m"))).isEqualTo(set(SESSION, "300000"));
+        assertThat(patient.timing("any")).isEqualTo(new ConsumerTiming(300_000, 5_000));
+    }
+
+    @Test
+    void shouldOverrideOneGroupAndShowWhatItOverrides() {
+        stock.adopt(Map.of("g", Map.of(SESSION, "50000", "of.a.newer.version", "x")));
+
+        assertThat(stock.timing("g")).isEqualTo(new ConsumerTiming(50_000, 5_000));
+        assertThat(stock.timing("h")).isEqualTo(new ConsumerTiming(45_000, 5_000));
+        assertThat(stock.describe("g")).extracting(ConfigEntry::source).containsExactly(Source.DEFAULT, Source.GROUP);
+        assertThat(stock.describe("g").get(1).values().values()).containsExactly("50000", "45000");
+    }
+
+    @Test
+    void shouldApplyItsOwnBoundsToWhatAnotherBrokerAllowed() {
+        stock.adopt(Map.of("g", Map.of(SESSION, "900000", HEARTBEAT, "1"), "damaged", Map.of(SESSION, "soon")));
+
+        assertThat(stock.timing("g")).isEqualTo(new ConsumerTiming(60_000, 5_000));
+        assertThat(stock.describe("g")).extracting(ConfigEntry::value).containsExactly("5000", "60000");
+        assertThat(stock.timing("damaged")).isEqualTo(new ConsumerTiming(45_000, 5_000));
+    }
+
+    /** KAFKA-17618. */
+    @Test
+    void shouldKeepHeartbeatsWithinTheSession() {
+        GroupOverrides hasty = new GroupOverrides(1, Map.of("group." + SESSION, "9000"));
+
+        assertThat(hasty.conflict(Map.of(HEARTBEAT, "8999"))).isEmpty();
+        assertThat(hasty.conflict(Map.of(HEARTBEAT, "9000"))).get().asString().contains("must be less than");
+
+        hasty.adopt(Map.of("g", Map.of(HEARTBEAT, "15000")));
+        assertThat(hasty.timing("g")).isEqualTo(new ConsumerTiming(9_000, 3_000));
+    }
+}
