@@ -41,8 +41,7 @@ record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier ann
                         broker.identity().brokerId(),
                         (request, callback) -> notSimulated(),
                         broker.groupOverrides(),
-                        LogLevels.ofEmbeddedBroker(),
-                        broker.metadata()::view),
+                        LogLevels.ofEmbeddedBroker()),
                 new AclApi((change, validateOnly, callback) -> notSimulated(), SimInbound::notSimulated),
                 new UserApi(
                         (changes, validateOnly, callback) -> notSimulated(),

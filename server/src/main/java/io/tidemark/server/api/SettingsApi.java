@@ -7,8 +7,6 @@ import io.tidemark.model.Access.Operation;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SettingsChange;
-import io.tidemark.model.StorageFormat;
-import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.settings.LogLevels;
 import io.tidemark.server.settings.SettingRefusal;
@@ -16,18 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Shows and changes the settings of groups and this broker's log levels; each change goes to the audit log. */
 public final class SettingsApi {
-    /** Older brokers would ignore the overrides, so a group's sessions would change with its coordinator. */
-    private static final int FORMAT_OF_GROUP_SETTINGS = StorageFormat.LARGE_TOPICS;
-
     private final int brokerId;
     private final Store store;
     private final GroupOverrides groups;
     private final LogLevels levels;
-    private final Supplier<ClusterView> views;
 
     /** {@link GroupSettingsStore#alter}, whose contract this is. */
     @FunctionalInterface
@@ -36,26 +29,23 @@ public final class SettingsApi {
     }
 
     public SettingsApi(
-            int brokerId, Store store, GroupOverrides groups, LogLevels levels, Supplier<ClusterView> views) {
+            int brokerId, Store store, GroupOverrides groups, LogLevels levels) {
         this.brokerId = brokerId;
         this.store = store;
         this.groups = groups;
         this.levels = levels;
-        this.views = views;
     }
 
     /** Needs DESCRIBE_CONFIGS on the group, which need not exist. */
     public List<ConfigEntry> describeGroup(Caller caller, String group) throws NotAuthorizedException, SettingRefusal {
         NotAuthorizedException.throwIfPresent(caller.refusal(Access.toGroup(Operation.DESCRIBE_CONFIGS, group)));
         checkId(group);
-        requireCluster();
         return groups.describe(group);
     }
 
     /** The groups that have overrides. Needs DESCRIBE_CONFIGS on the cluster, and that or DESCRIBE on a group to learn its id. */
-    public List<String> listGroups(Caller caller) throws NotAuthorizedException, SettingRefusal {
+    public List<String> listGroups(Caller caller) throws NotAuthorizedException {
         NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Operation.DESCRIBE_CONFIGS)));
-        requireCluster();
         return groups.groups().stream()
                 .filter(group -> caller.may(Access.toGroup(Operation.DESCRIBE_CONFIGS, group))
                         || caller.may(Access.toGroup(Operation.DESCRIBE, group)))
@@ -76,7 +66,6 @@ public final class SettingsApi {
         try {
             checkId(group);
             checked = groups.checked(change);
-            requireFormat();
         } catch (SettingRefusal e) {
             audit.accept(e.error());
             throw e;
@@ -123,28 +112,10 @@ public final class SettingsApi {
         };
     }
 
-    private void requireFormat() throws SettingRefusal {
-        requireCluster();
-        int format = views.get().format();
-        if (format < FORMAT_OF_GROUP_SETTINGS) {
-            throw new SettingRefusal(
-                    ErrorCode.FORMAT_TOO_OLD,
-                    "settings of a group need storage format " + FORMAT_OF_GROUP_SETTINGS
-                            + ", and the cluster has format " + format + "; run \"tidemark cluster upgrade-format\"");
-        }
-    }
-
     private static void checkId(String group) throws SettingRefusal {
         if (group.isEmpty() || group.length() > GroupSettings.MAX_ID_LENGTH) {
             throw new SettingRefusal(
                     ErrorCode.INVALID_REQUEST, "a group id has 1 to " + GroupSettings.MAX_ID_LENGTH + " characters");
-        }
-    }
-
-    /** The overrides are read before the broker registers, and the format comes with the controller's first push. */
-    private void requireCluster() throws SettingRefusal {
-        if (views.get().controllerEpoch() < 0) {
-            throw new SettingRefusal(ErrorCode.BROKER_NOT_AVAILABLE, "the broker does not know the cluster yet");
         }
     }
 }

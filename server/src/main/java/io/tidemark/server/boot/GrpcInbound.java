@@ -9,6 +9,7 @@ import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.SettingsApi;
 import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.broker.RequestPorts;
@@ -23,9 +24,13 @@ import io.tidemark.server.peer.PeerConnections;
 import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.settings.LogLevels;
 import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** What a broker process needs before it listens: the cluster's ACLs, users and quotas, and the routes of requests that it forwards. */
 final class GrpcInbound implements Transport.Inbound {
+    private static final int READ_TIMEOUT_SECONDS = 60;
+
     private final GrpcTransport.Host host;
     private final BrokerAssembly broker;
     private final Outbound outbound;
@@ -56,19 +61,29 @@ final class GrpcInbound implements Transport.Inbound {
                 () -> host.security().policy().acls().size(),
                 users::count);
         quotas = ClusterQuotas.watch(host.runtime(), host.zooKeeper().access());
+        settings = watchSettings(host, broker.groupOverrides());
         leader = new LocalLeader(broker.replication().deletions()::delete);
         lags = new GroupLags(host, broker, outbound.connections());
-        settings = watchSettings(host, broker.groupOverrides());
     }
 
-    /** Does not wait: ZooKeeper answers in order, so the overrides arrive before the broker's registration is confirmed. */
-    private static SettingsApi watchSettings(GrpcTransport.Host host, GroupOverrides groups) {
-        var zooKeeper = host.zooKeeper().access();
-        GroupSettingsStore store = new GroupSettingsStore(zooKeeper.session(), zooKeeper.loop(), groups::adopt);
+    /** Waits for the first read, so that this broker coordinates no group with the wrong timeouts. */
+    private static SettingsApi watchSettings(GrpcTransport.Host host, GroupOverrides groups)
+            throws StartFailure, InterruptedException {
+        BrokerContext.ZooKeeper zooKeeper = host.zooKeeper().access();
+        CountDownLatch read = new CountDownLatch(1);
+        GroupSettingsStore store = new GroupSettingsStore(zooKeeper.session(), zooKeeper.loop(), stored -> {
+            groups.adopt(stored);
+            read.countDown();
+        });
         UnreadableItems.register(host.runtime().registry(), "group_settings", store::unreadable);
         store.start();
+        if (!read.await(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new StartFailure(
+                    ExitStatus.FAILED,
+                    "cannot read the settings of groups in ZooKeeper within " + READ_TIMEOUT_SECONDS + " s");
+        }
         LogLevels levels = host.runtime().isEmbedded() ? LogLevels.ofEmbeddedBroker() : LogLevels.ofProcess();
-        return new SettingsApi(host.config().brokerId(), store::alter, groups, levels, host.metadata()::view);
+        return new SettingsApi(host.config().brokerId(), store::alter, groups, levels);
     }
 
     @Override

@@ -8,13 +8,11 @@ import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
-import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
 import io.tidemark.model.SettingsChange;
 import io.tidemark.server.audit.AuditSink;
 import io.tidemark.server.audit.Auditor;
-import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.settings.LogLevels;
 import java.util.ArrayList;
@@ -32,19 +30,12 @@ final class SettingsApiTest {
 
     private final List<GroupSettingsStore.Request> stored = new ArrayList<>();
     private final GroupOverrides groups = new GroupOverrides(1, Map.of());
+    private final SettingsApi api = new SettingsApi(1, this::store, groups, LogLevels.ofEmbeddedBroker());
 
     private void store(GroupSettingsStore.Request request, Consumer<GroupSettingsStore.Outcome> callback) {
         stored.add(request);
         callback.accept(new GroupSettingsStore.Outcome(
                 ErrorCode.NONE, "", request.change().set()));
-    }
-
-    private SettingsApi api(ClusterView view) {
-        return new SettingsApi(1, this::store, groups, LogLevels.ofEmbeddedBroker(), () -> view);
-    }
-
-    private SettingsApi api(int format) {
-        return api(new ClusterView(1, 1, new TreeMap<>(), new TreeMap<>(), BrokerPolicy.NONE).withFormat(format));
     }
 
     private static Caller eve(Access... rights) {
@@ -55,27 +46,18 @@ final class SettingsApiTest {
     }
 
     @Test
-    void shouldStoreNothingWhileAnOlderBrokerCouldCoordinateTheGroup() {
-        assertThatThrownBy(() -> api(2).alterGroup(Caller.ANONYMOUS, "g", CHANGE, false, outcome -> {}))
-                .hasMessageContaining("upgrade-format");
-        assertThatThrownBy(() -> api(ClusterView.EMPTY).describeGroup(Caller.ANONYMOUS, "g"))
-                .hasMessageContaining("does not know the cluster yet");
-        assertThat(stored).isEmpty();
-    }
-
-    @Test
     void shouldNeedTheRightsToTheSettingsOfThatGroup() throws Exception {
         Caller owner = eve(Access.toGroup(Operation.ALTER_CONFIGS, "g"));
         Caller member = eve(Access.toGroup(Operation.READ, "g"), Access.toCluster(Operation.ALL));
 
-        api(3).alterGroup(owner, "g", CHANGE, false, outcome -> {});
-        assertThat(api(3).describeGroup(owner, "g")).hasSize(2);
+        api.alterGroup(owner, "g", CHANGE, false, outcome -> {});
+        assertThat(api.describeGroup(owner, "g")).hasSize(2);
 
-        assertThatThrownBy(() -> api(3).alterGroup(owner, "h", CHANGE, false, outcome -> {}))
+        assertThatThrownBy(() -> api.alterGroup(owner, "h", CHANGE, false, outcome -> {}))
                 .isInstanceOf(NotAuthorizedException.class);
-        assertThatThrownBy(() -> api(3).alterGroup(member, "g", CHANGE, false, outcome -> {}))
+        assertThatThrownBy(() -> api.alterGroup(member, "g", CHANGE, false, outcome -> {}))
                 .isInstanceOf(NotAuthorizedException.class);
-        assertThatThrownBy(() -> api(3).describeGroup(member, "g")).isInstanceOf(NotAuthorizedException.class);
+        assertThatThrownBy(() -> api.describeGroup(member, "g")).isInstanceOf(NotAuthorizedException.class);
         assertThat(stored).extracting(GroupSettingsStore.Request::group).containsExactly("g");
     }
 
@@ -85,9 +67,9 @@ final class SettingsApiTest {
         AuditSink sink = (event, details) -> lines.add(event.action() + " " + event.resource() + " " + event.outcome());
         Caller caller = Caller.ANONYMOUS.calling("any", Auditor.of(sink, "clients"));
 
-        api(3).alterGroup(caller, "dry", CHANGE, true, outcome -> {});
-        api(3).alterGroup(caller, "g", CHANGE, false, outcome -> {});
-        assertThatThrownBy(() -> api(3).alterLoggers(caller, CHANGE, false)).hasMessageContaining("embedded");
+        api.alterGroup(caller, "dry", CHANGE, true, outcome -> {});
+        api.alterGroup(caller, "g", CHANGE, false, outcome -> {});
+        assertThatThrownBy(() -> api.alterLoggers(caller, CHANGE, false)).hasMessageContaining("embedded");
 
         assertThat(lines).containsExactly("AlterGroupSettings group:g DONE", "AlterLogLevels broker:1 FAILED");
     }
@@ -100,6 +82,6 @@ final class SettingsApiTest {
                 Access.toGroup(Operation.DESCRIBE_CONFIGS, "own"),
                 Access.toGroup(Operation.READ, "read"));
 
-        assertThat(api(3).listGroups(caller)).containsExactly("own", "read");
+        assertThat(api.listGroups(caller)).containsExactly("own", "read");
     }
 }

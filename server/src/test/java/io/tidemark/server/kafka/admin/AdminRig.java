@@ -102,7 +102,7 @@ final class AdminRig {
                     null,
                     new PartitionChanges(this::view, new TopicDefaults(4, 2, 1, false)),
                     scheduler),
-            new SettingsApi(1, null, new GroupOverrides(1, Map.of()), LogLevels.ofEmbeddedBroker(), this::view),
+            new SettingsApi(1, null, new GroupOverrides(1, Map.of()), LogLevels.ofEmbeddedBroker()),
             new AclApi(this::store, this::aclPolicy),
             null,
             null,
