@@ -38,6 +38,7 @@ public final class FindingsMapper {
             case WEAK_INTERNAL_TOPIC -> FindingKind.FINDING_KIND_WEAK_INTERNAL_TOPIC;
             case REPLACED_INTERNAL_TOPIC -> FindingKind.FINDING_KIND_REPLACED_INTERNAL_TOPIC;
             case TOKEN_KEYS_UNAVAILABLE -> FindingKind.FINDING_KIND_TOKEN_KEYS_UNAVAILABLE;
+            case LISTENER_MISSING -> FindingKind.FINDING_KIND_LISTENER_MISSING;
             case OTHER -> FindingKind.FINDING_KIND_UNSPECIFIED;
         };
     }
@@ -51,6 +52,7 @@ public final class FindingsMapper {
             case FINDING_KIND_WEAK_INTERNAL_TOPIC -> Finding.Kind.WEAK_INTERNAL_TOPIC;
             case FINDING_KIND_REPLACED_INTERNAL_TOPIC -> Finding.Kind.REPLACED_INTERNAL_TOPIC;
             case FINDING_KIND_TOKEN_KEYS_UNAVAILABLE -> Finding.Kind.TOKEN_KEYS_UNAVAILABLE;
+            case FINDING_KIND_LISTENER_MISSING -> Finding.Kind.LISTENER_MISSING;
             case FINDING_KIND_UNSPECIFIED, UNRECOGNIZED -> Finding.Kind.OTHER;
         };
     }

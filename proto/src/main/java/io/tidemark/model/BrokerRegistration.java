@@ -40,6 +40,9 @@ public record BrokerRegistration(
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
+    /** What a Kafka listener is called that has no name in the broker's file. */
+    public static final String DEFAULT_KAFKA_LISTENER = "KAFKA";
+
     public BrokerRegistration {
         directoryIds = List.copyOf(directoryIds);
         kafkaListeners = Collections.unmodifiableMap(new TreeMap<>(kafkaListeners));

@@ -3,7 +3,7 @@ package io.tidemark.model;
 /**
  * Something wrong that a broker knows and that the cluster's metadata does not show.
  *
- * @param subject a partition as {@code topic/number}, a topic, the name of a limit, or empty for the broker itself
+ * @param subject a partition as {@code topic/number}, a topic, the name of a limit or a listener, or empty for the broker itself
  * @param text the cause and what to do, for people
  */
 public record Finding(Kind kind, String subject, String text) {
@@ -24,6 +24,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** A kind that only a later version knows. */
         OTHER,
         /** It cannot fetch the public keys of an issuer of tokens. */
-        TOKEN_KEYS_UNAVAILABLE
+        TOKEN_KEYS_UNAVAILABLE,
+        /** Some live brokers lack one of its Kafka listeners. */
+        LISTENER_MISSING
     }
 }

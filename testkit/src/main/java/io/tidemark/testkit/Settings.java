@@ -11,9 +11,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The settings of a cluster's brokers: defaults that suit a test, and the test's own. Immutable. */
-record Settings(int brokers, Map<String, String> own) {
-    static final Settings DEFAULT = new Settings(1, Map.of());
+/**
+ * The settings of a cluster's brokers: defaults that suit a test, and the test's own. Immutable.
+ *
+ * @param kafkaListeners the protocols of the Kafka listeners besides the first, by name
+ */
+record Settings(int brokers, Map<String, String> own, Map<String, String> kafkaListeners) {
+    static final Settings DEFAULT = new Settings(1, Map.of(), Map.of());
 
     private static final int MAX_BROKERS = 9;
     private static final Set<String> RESERVED =
@@ -23,7 +27,7 @@ record Settings(int brokers, Map<String, String> own) {
         if (count < 1 || count > MAX_BROKERS) {
             throw new IllegalArgumentException("a cluster has 1 to " + MAX_BROKERS + " brokers, not " + count);
         }
-        return new Settings(count, own);
+        return new Settings(count, own, kafkaListeners);
     }
 
     Settings with(String key, String value) {
@@ -33,7 +37,13 @@ record Settings(int brokers, Map<String, String> own) {
         }
         Map<String, String> more = new TreeMap<>(own);
         more.put(key, Objects.requireNonNull(value, () -> "the value of " + key));
-        return new Settings(brokers, more);
+        return new Settings(brokers, more, kafkaListeners);
+    }
+
+    Settings withKafkaListener(String name, String protocol) {
+        Map<String, String> more = new TreeMap<>(kafkaListeners);
+        more.put(Objects.requireNonNull(name, "name"), Objects.requireNonNull(protocol, "protocol"));
+        return new Settings(brokers, own, more);
     }
 
     /** Reserves the broker's ports. Throws {@link IllegalArgumentException} with every invalid setting. */
@@ -42,10 +52,15 @@ record Settings(int brokers, Map<String, String> own) {
         all.putAll(own);
         all.put("broker.id", Integer.toString(id));
         all.put("log.dirs", logs.toString());
-        all.put("zookeeper.connect", zooKeeper);
+        // A password, which ACLs need, protects only a chroot.
+        all.put("zookeeper.connect", own.containsKey("zookeeper.digest.file") ? zooKeeper + "/tidemark" : zooKeeper);
         all.put("listeners", "client://" + ports.reserve());
         all.put("peer.listeners", "peer://" + ports.reserve());
         all.put("kafka.listeners", ports.reserve());
+        for (Map.Entry<String, String> listener : kafkaListeners.entrySet()) {
+            all.merge("kafka.listeners", listener.getKey() + "://" + ports.reserve(), Settings::list);
+            all.merge("listener.security.protocol.map", listener.getKey() + ":" + listener.getValue(), Settings::list);
+        }
         // Never opened, but it must differ from the others.
         all.put("http.listeners", "http://" + Ports.HOST + ":0");
         ConfigOutcome<BrokerConfig> outcome = BrokerConfig.parse(all, Optional::empty, warnings);
@@ -53,6 +68,10 @@ record Settings(int brokers, Map<String, String> own) {
             throw new IllegalArgumentException("invalid broker settings: " + String.join("; ", invalid.errors()));
         }
         return ((ConfigOutcome.Valid<BrokerConfig>) outcome).config();
+    }
+
+    private static String list(String items, String next) {
+        return items + "," + next;
     }
 
     private Map<String, String> defaults() {

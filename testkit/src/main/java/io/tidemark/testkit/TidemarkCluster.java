@@ -58,6 +58,16 @@ public final class TidemarkCluster implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Gives every broker another listener for Kafka's clients, which {@code listener.name.NAME.*} settings apply to.
+         *
+         * @param protocol PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL
+         */
+        public Builder kafkaListener(String name, String protocol) {
+            settings = settings.withKafkaListener(name, protocol);
+            return this;
+        }
+
         /** Starts a new cluster; returns when topics and consumer groups can be used. */
         public TidemarkCluster start() {
             TidemarkCluster cluster = new TidemarkCluster();
@@ -97,6 +107,15 @@ public final class TidemarkCluster implements AutoCloseable {
     /** The same for Kafka's clients: the value of {@code bootstrap.servers}. */
     public String kafkaBootstrap() {
         return addresses(config -> config.kafka().listener().orElseThrow());
+    }
+
+    /** The same for a listener that {@link Builder#kafkaListener} has added. */
+    public String kafkaBootstrap(String name) {
+        return addresses(config -> config.kafka().listeners().stream()
+                .filter(listener -> listener.name().equalsIgnoreCase(name))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("there is no Kafka listener " + name))
+                .address());
     }
 
     /** The ids of all brokers, running or not, in the order of their addresses. */

@@ -39,11 +39,21 @@ public final class TidemarkExtension
 
     /** See {@link TidemarkCluster.Builder#set}. */
     public synchronized TidemarkExtension set(String key, String value) {
-        if (cluster != null) {
-            throw new IllegalStateException("cannot set " + key + ": the cluster has started");
-        }
-        builder.set(key, value);
+        unstarted("set " + key).set(key, value);
         return this;
+    }
+
+    /** See {@link TidemarkCluster.Builder#kafkaListener}. */
+    public synchronized TidemarkExtension kafkaListener(String name, String protocol) {
+        unstarted("add the listener " + name).kafkaListener(name, protocol);
+        return this;
+    }
+
+    private TidemarkCluster.Builder unstarted(String change) {
+        if (cluster != null) {
+            throw new IllegalStateException("cannot " + change + ": the cluster has started");
+        }
+        return builder;
     }
 
     /** The running cluster. */

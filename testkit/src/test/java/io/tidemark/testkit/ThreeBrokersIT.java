@@ -12,17 +12,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class ThreeBrokersIT {
     /** With sessions so long that a failover which waits for one fails the test. */
     @RegisterExtension
-    static final TidemarkExtension TIDEMARK =
-            TidemarkExtension.withBrokers(3).set("zookeeper.session.timeout.ms", "60s");
+    static final TidemarkExtension TIDEMARK = TidemarkExtension.withBrokers(3)
+            .kafkaListener("OUT", "PLAINTEXT")
+            .set("zookeeper.session.timeout.ms", "60s");
 
     /** Each round kills another broker, so the controller and both groups' coordinators die too. */
     @Test
@@ -46,6 +50,27 @@ final class ThreeBrokersIT {
                 assertThat(Clients.consume(cluster, "orders", "own", 200)).containsExactlyInAnyOrderElementsOf(values);
                 assertThat(Clients.consume(kafka, 200)).containsExactlyInAnyOrderElementsOf(values);
                 cluster.start(id);
+            }
+        }
+    }
+
+    @Test
+    void shouldGiveKafkasClientsTheAddressesOfTheirListener(TidemarkCluster cluster) throws Exception {
+        cluster.createTopic("addresses", 1);
+        Clients.produce(cluster, "addresses", "one");
+        assertThat(Clients.consume(cluster, "addresses", "addresses", 1)).containsExactly("one");
+        for (String bootstrap : List.of(cluster.kafkaBootstrap(), cluster.kafkaBootstrap("OUT"))) {
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+                Node coordinator = admin.describeConsumerGroups(List.of("addresses"))
+                        .all()
+                        .get()
+                        .get("addresses")
+                        .coordinator();
+
+                assertThat(admin.describeCluster().nodes().get())
+                        .extracting(node -> node.host() + ":" + node.port())
+                        .containsExactlyInAnyOrder(bootstrap.split(",", -1))
+                        .contains(coordinator.host() + ":" + coordinator.port());
             }
         }
     }

@@ -36,9 +36,10 @@ final class Addresses {
                 addresses.keys(BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS),
                 addresses.keys(BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS),
                 addresses.keys(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS)));
-        KafkaKeys.listener(config)
-                .ifPresent(
-                        kafka -> listeners.add(new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, kafka)));
+        KafkaKeys.listeners(config)
+                .values()
+                .forEach(listener ->
+                        listeners.add(new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, listener)));
         for (int i = 0; i < listeners.size(); i++) {
             Keys listener = listeners.get(i);
             addresses.checkListener(listener);
@@ -113,7 +114,7 @@ final class Addresses {
                 : Optional.empty();
     }
 
-    private static boolean isWildcard(Endpoint endpoint) {
+    static boolean isWildcard(Endpoint endpoint) {
         return literal(endpoint.host()).filter(InetAddress::isAnyLocalAddress).isPresent();
     }
 

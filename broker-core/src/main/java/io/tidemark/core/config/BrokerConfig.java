@@ -52,11 +52,14 @@ public final class BrokerConfig {
         List<String> errors = new ArrayList<>();
         FileTranslation translation = new FileTranslation(errors, warnings);
         Map<String, String> texts = translation.translate(file, hostName);
-        Config values = BrokerKeys.ALL.suggesting(KafkaBrokerKeys.names()).parse(texts, errors);
+        Config values = ListenerKeys.definition(texts.keySet())
+                .suggesting(KafkaBrokerKeys.names())
+                .parse(texts, errors);
         if (errors.isEmpty()) {
             BrokerConfig config = new BrokerConfig(values, texts);
             config.check(errors);
             if (errors.isEmpty()) {
+                KafkaKeys.warn(values, config.security(), warnings);
                 return new ConfigOutcome.Valid<>(config);
             }
         }
@@ -151,14 +154,14 @@ public final class BrokerConfig {
         return SecurityKeys.read(config);
     }
 
-    /** The listener for Kafka's clients. */
+    /** The listeners for Kafka's clients. */
     public KafkaConfig kafka() {
         return KafkaKeys.read(config, security());
     }
 
-    /** Bearer tokens and re-authentication. */
+    /** Bearer tokens and re-authentication, for gRPC; {@link KafkaListenerConfig#sasl} has those of a Kafka listener. */
     public SaslConfig sasl() {
-        return SaslKeys.read(config, kafka().saslMechanisms());
+        return SaslKeys.read(config, List.of());
     }
 
     /** The group coordinator. */

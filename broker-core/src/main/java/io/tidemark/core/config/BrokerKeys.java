@@ -171,7 +171,8 @@ final class BrokerKeys {
                     "Replicas that may be assigned to this broker; 0 derives the number from its file descriptors and heap.");
     static final ConfigKey<Integer> NUM_NETWORK_THREADS = ConfigKey.integer("num.network.threads", 0, 1_024)
             .withDefault("0")
-            .doc("Threads of each listener; they do all the work of a request. 0 is one for each processor.");
+            .doc(
+                    "Threads of each gRPC listener, and of the Kafka listeners together; they do all the work of a request. 0 is one for each processor.");
     static final ConfigKey<Integer> NUM_IO_THREADS = ConfigKey.integer("num.io.threads", 0, 1_024)
             .withDefault("0")
             .doc(
@@ -253,6 +254,8 @@ final class BrokerKeys {
                     KafkaKeys.LISTENERS,
                     KafkaKeys.ADVERTISED_LISTENERS,
                     KafkaKeys.PROTOCOL,
+                    KafkaKeys.PROTOCOL_MAP,
+                    KafkaKeys.CLIENT_AUTH,
                     KafkaKeys.SASL_MECHANISMS,
                     KafkaKeys.PLAIN_WITHOUT_TLS,
                     KafkaKeys.MAX_IDLE,

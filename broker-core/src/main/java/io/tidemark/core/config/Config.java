@@ -14,6 +14,17 @@ final class Config {
         this.given = new HashMap<>(given);
     }
 
+    /** These values, where one that is given for {@code prefix} and a key replaces that of the key. */
+    Config overriddenFrom(String prefix) {
+        Map<String, Object> values = new HashMap<>(given);
+        given.forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+                values.put(name.substring(prefix.length()), value);
+            }
+        });
+        return new Config(values);
+    }
+
     /** The value that was given, or the key's default. */
     <T> T value(ConfigKey<T> key) {
         Optional<T> value = given(key);

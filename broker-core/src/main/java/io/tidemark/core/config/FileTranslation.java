@@ -5,14 +5,17 @@ import io.tidemark.core.config.KafkaBrokerKeys.Equivalent;
 import io.tidemark.core.config.KafkaBrokerKeys.Ignored;
 import io.tidemark.core.config.KafkaBrokerKeys.Refused;
 import io.tidemark.core.config.KafkaBrokerKeys.Rule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a broker's file into Tidemark's keys and plain values. It changes nothing in a file that the first release accepts, and
@@ -52,7 +55,8 @@ final class FileTranslation {
 
     /** Unknown keys and wrong values remain, for {@link ConfigDef} to refuse. */
     SortedMap<String, String> translate(Map<String, String> file, Supplier<Optional<String>> hostName) {
-        new TreeMap<>(file).forEach(this::sort);
+        new TreeMap<>(file)
+                .forEach((key, text) -> sort(key, KafkaBrokerKeys.rule(key).orElse(null), text));
         for (String name : KafkaBrokerKeys.names()) {
             String text = file.get(name);
             if (text != null && KafkaBrokerKeys.rule(name).orElseThrow() instanceof Equivalent equivalent) {
@@ -61,18 +65,37 @@ final class FileTranslation {
                 deriveAcls(name, text.trim());
             }
         }
+        KafkaListeners listeners = new KafkaListeners(file, hostName, warnings);
         try {
-            new KafkaListeners(file, hostName, warnings).translate().forEach((key, text) -> {
+            listeners.translate().forEach((key, text) -> {
                 texts.put(key, text);
                 if (key.endsWith("listeners") && !key.equals("listeners")) {
                     origins.put(key, "listeners");
                 }
             });
+            sortListenerKeys(file, listeners.mentioned());
         } catch (IllegalArgumentException e) {
             errors.add(String.valueOf(e.getMessage()));
-            texts.keySet().removeAll(List.of("listeners", "advertised.listeners"));
+            texts.keySet().removeAll(List.of("listeners", "advertised.listeners", KafkaKeys.PROTOCOL_MAP.name()));
         }
         return texts;
+    }
+
+    private void sortListenerKeys(Map<String, String> file, Set<String> mentioned) {
+        List<String> problems = new ArrayList<>();
+        Map<String, String> addresses = new TreeMap<>(texts);
+        addresses.keySet().retainAll(Set.of(KafkaKeys.LISTENERS.name(), KafkaKeys.ADVERTISED_LISTENERS.name()));
+        Set<String> open = KafkaKeys.listeners(BrokerKeys.ALL.parseGiven(addresses, problems))
+                .keySet();
+        // ConfigDef reports a wrong address, and errors about its listener's keys would only hide that.
+        if (problems.isEmpty()) {
+            ListenerKeyTranslation translation = new ListenerKeyTranslation(open, mentioned);
+            new TreeMap<>(file).forEach((key, text) -> {
+                if (key.startsWith(ListenerKeys.PREFIX)) {
+                    sort(key, translation.rule(key, text), text);
+                }
+            });
+        }
     }
 
     /** The error, with the file's own key beside each that was derived. */
@@ -85,22 +108,34 @@ final class FileTranslation {
         return explained;
     }
 
-    private void sort(String key, String text) {
-        Rule rule = KafkaBrokerKeys.rule(key).orElse(null);
+    private void sort(String key, @Nullable Rule rule, String text) {
         if (rule instanceof Ignored ignored) {
             warnings.accept("\"" + key + "\" has no effect: " + ignored.reason());
         } else if (rule instanceof Refused refused) {
-            if (text.isBlank() || text.trim().matches("(?i)" + refused.harmless())) {
+            if (refused.allows(text)) {
                 warnings.accept("\"" + key + "\" has no effect with this value");
             } else {
                 errors.add("\"" + key + "\" is not supported, and ignoring it would not be safe: " + refused.advice());
             }
+        } else if (rule instanceof ListenerKeyTranslation.Invalid invalid) {
+            errors.add("\"" + key + "\": " + invalid.problem());
+        } else if (rule instanceof ListenerKeyTranslation.Overrides overrides) {
+            override(overrides.key(), key, text);
         } else if (key.equals(BrokerKeys.QUEUED_MAX_REQUEST_BYTES.name())
                 && text.trim().equals("-1")) {
             warnings.accept("\"" + key + "\" has no effect with -1: memory for requests is always limited");
         } else if (rule == null) {
             put(key, text);
         }
+    }
+
+    private void override(String key, String name, String text) {
+        if (texts.containsKey(key)) {
+            errors.add("\"" + name + "\" and \"" + origins.getOrDefault(key, key) + "\" set the same; remove one");
+        } else if (!name.equals(key)) {
+            origins.put(key, name);
+        }
+        put(key, text);
     }
 
     private void put(String key, String text) {

@@ -11,12 +11,19 @@ import java.util.Optional;
  * error in one stays an error; only other vendors' keys and refused ones are matched by a prefix, which ends in {@code *}.
  */
 final class KafkaBrokerKeys {
-    sealed interface Rule {}
+    sealed interface Rule
+            permits Authorizer,
+                    Equivalent,
+                    OfListeners,
+                    Ignored,
+                    Refused,
+                    ListenerKeyTranslation.Overrides,
+                    ListenerKeyTranslation.Invalid {}
 
     /** Sets these keys, unless the file or an earlier row does. A time is converted to milliseconds. */
     record Equivalent(List<String> keys) implements Rule {}
 
-    /** Read by {@link KafkaListeners}. */
+    /** Read by {@link KafkaListeners} or {@link ListenerKeyTranslation}. */
     record OfListeners() implements Rule {}
 
     /** One of Kafka's own authorizers stands for {@code acl.enable=true}. */
@@ -25,9 +32,14 @@ final class KafkaBrokerKeys {
     record Ignored(String reason) implements Rule {}
 
     /** @param harmless a regular expression for the values that ask for nothing that is missing here */
-    record Refused(String harmless, String advice) implements Rule {}
+    record Refused(String harmless, String advice) implements Rule {
+        boolean allows(String text) {
+            return text.isBlank() || text.trim().matches("(?i)" + harmless);
+        }
+    }
 
-    private static final String PEM = "use PEM files in tls.cert.file, tls.key.file and tls.ca.file";
+    private static final String PEM =
+            "use PEM files in tls.cert.file, tls.key.file and tls.ca.file, which have no passwords";
     private static final String TLS =
             "TLS 1.3 and 1.2 are offered with the default cipher suites; remove the key if that is enough";
     private static final String ZOOKEEPER_TLS = "use PEM files in zookeeper.tls.cert.file and tls.ca.file";
@@ -58,8 +70,8 @@ final class KafkaBrokerKeys {
                 "log.message.timestamp.after.max.ms");
         add(new Authorizer(), "authorizer.class.name");
         add(new OfListeners(), """
-                listener.security.protocol.map inter.broker.listener.name security.inter.broker.protocol
-                control.plane.listener.name""");
+                inter.broker.listener.name security.inter.broker.protocol control.plane.listener.name controller.listener.names
+                listener.name.*""");
     }
 
     static {
@@ -72,12 +84,11 @@ final class KafkaBrokerKeys {
         refused("", "plug-ins cannot decide quotas; set them with \"tidemark quota\"", "client.quota.callback.class");
         refused("false", NO_TIERS, "remote.log.storage.system.enable confluent.tier.enable");
         refused("", KRAFT, """
-                process.roles controller.listener.names controller.quorum.voters controller.quorum.bootstrap.servers""");
+                process.roles controller.quorum.voters controller.quorum.bootstrap.servers""");
         refused("false", KRAFT, "zookeeper.metadata.migration.enable");
         refused("", PEM, """
                 ssl.keystore.location ssl.keystore.password ssl.keystore.key ssl.keystore.certificate.chain ssl.key.password
                 ssl.truststore.location ssl.truststore.password ssl.truststore.certificates ssl.engine.factory.class""");
-        refused("none|requested", "security.protocol=mtls requires certificates, and tls does not", "ssl.client.auth");
         refused("", TLS, """
                 ssl.cipher.suites ssl.provider ssl.secure.random.implementation security.providers zookeeper.ssl.cipher.suites
                 zookeeper.ssl.enabled.protocols""");
@@ -88,10 +99,6 @@ final class KafkaBrokerKeys {
                 "principal.builder.class sasl.kerberos.principal.to.local.rules");
         refused("", USERS, "sasl.kerberos.service.name delegation.token.secret.key delegation.token.master.key");
         refused(KAFKAS_OAUTH, USERS + "; for tokens, " + TOKENS, "sasl.jaas.config sasl.server.callback.handler.class");
-        refused(
-                "",
-                "listeners have no settings of their own; for TLS, " + PEM + "; for SASL, " + USERS,
-                "listener.name.*");
         refused("false", "use zookeeper.digest.file", "zookeeper.set.acl");
         refused("false", ZOOKEEPER_TLS, "zookeeper.ssl.client.enable");
         refused("false", "revocation is not checked", "zookeeper.ssl.crl.enable zookeeper.ssl.ocsp.enable");

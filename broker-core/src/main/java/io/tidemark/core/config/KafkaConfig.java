@@ -1,26 +1,66 @@
 package io.tidemark.core.config;
 
+import io.tidemark.model.CertificateNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * The listener for Kafka's clients.
+ * The listeners for Kafka's clients.
  *
- * @param listener empty if it is off
- * @param protocol with SSL, clients need a certificate if {@link SecurityConfig#mutual}; with SASL_SSL they never do
- * @param saslMechanisms Kafka's names of those that are offered; empty without SASL
+ * @param listener the address of the first; empty if there is none
+ * @param protocol that of the first
+ * @param saslMechanisms those of the first
  * @param maxIdle after which a connection without requests is closed
  * @param autoCreateTopics whether a Metadata request may create the topics that it names
+ * @param listeners all, in the order of {@code kafka.listeners}
  */
 public record KafkaConfig(
         Optional<Listener> listener,
         Protocol protocol,
         List<String> saslMechanisms,
         Duration maxIdle,
-        boolean autoCreateTopics) {
+        boolean autoCreateTopics,
+        List<KafkaListenerConfig> listeners) {
     public KafkaConfig {
         saslMechanisms = List.copyOf(saslMechanisms);
+        listeners = List.copyOf(listeners);
+    }
+
+    /** With at most one listener, which has no settings of its own. */
+    public KafkaConfig(
+            Optional<Listener> listener,
+            Protocol protocol,
+            List<String> saslMechanisms,
+            Duration maxIdle,
+            boolean autoCreateTopics) {
+        this(
+                listener,
+                protocol,
+                saslMechanisms,
+                maxIdle,
+                autoCreateTopics,
+                listener.stream()
+                        .map(address -> new KafkaListenerConfig(
+                                KafkaListenerConfig.DEFAULT_NAME,
+                                address,
+                                protocol,
+                                saslMechanisms,
+                                Optional.empty(),
+                                KafkaListenerConfig.ClientAuth.NONE,
+                                CertificateNames.COMMON_NAME,
+                                saslMechanisms.stream()
+                                        .distinct()
+                                        .collect(Collectors.toMap(
+                                                name -> name,
+                                                name -> new SaslConfig(Duration.ZERO, Optional.empty())))))
+                        .toList());
+    }
+
+    /** Whether any listener uses SASL. */
+    public boolean usesSasl() {
+        return listeners.stream().anyMatch(each -> each.protocol().usesSasl());
     }
 
     /** Kafka's security protocols. */

@@ -112,7 +112,8 @@ public final class KafkaConfigs {
     public static Type type(String key) {
         return TopicConfig.definition()
                 .find(key)
-                .or(() -> BrokerKeys.ALL.find(key))
+                .or(() -> BrokerKeys.ALL.find(
+                        ListenerKeys.split(key).map(ListenerKeys.Parts::key).orElse(key)))
                 .or(() -> ReplicationThrottle.KEYS.find(key))
                 .map(KafkaConfigs::type)
                 .orElse(Type.UNKNOWN);

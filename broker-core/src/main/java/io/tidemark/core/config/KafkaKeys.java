@@ -1,37 +1,52 @@
 package io.tidemark.core.config;
 
+import static io.tidemark.core.config.KafkaListenerConfig.DEFAULT_NAME;
 import static io.tidemark.core.config.SecurityKeys.require;
 
 import io.tidemark.core.config.KafkaConfig.Protocol;
+import io.tidemark.core.config.KafkaListenerConfig.ClientAuth;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The keys of the Kafka listener, and which of them go together. */
+/** The keys of the Kafka listeners, and which of them go together. */
 final class KafkaKeys {
     private static final String PROTOCOLS = "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL";
     private static final List<String> MECHANISMS =
             List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", SaslConfig.OAUTHBEARER);
 
-    static final ConfigKey<Optional<Address>> LISTENERS = address("kafka.listeners")
-            .doc("Where Kafka's clients connect; empty turns this listener off."
-                    + " A prefix such as SASL_SSL:// sets kafka.security.protocol.");
-    static final ConfigKey<Optional<Address>> ADVERTISED_LISTENERS =
-            address("kafka.advertised.listeners").doc("The address that Kafka's clients get in metadata.");
+    static final ConfigKey<Map<String, Endpoint>> LISTENERS = addresses("kafka.listeners")
+            .doc("Where Kafka's clients connect; empty for nowhere."
+                    + " NAME is a protocol such as SASL_SSL, or a name in listener.security.protocol.map.");
+    static final ConfigKey<Map<String, Endpoint>> ADVERTISED_LISTENERS = addresses("kafka.advertised.listeners")
+            .doc("The address that the clients of each Kafka listener get in metadata.");
+    static final ConfigKey<Map<String, String>> PROTOCOL_MAP = ConfigKey.of(
+                    "listener.security.protocol.map", "list of NAME:PROTOCOL", ListenerNames::protocolMap)
+            .withDefault("")
+            .doc("The protocol of each Kafka listener that is not named after its protocol.");
+    static final ConfigKey<Optional<ClientAuth>> CLIENT_AUTH = ConfigKey.of(
+                    "ssl.client.auth", "none, requested or required", KafkaKeys::clientAuth)
+            .withDefault("")
+            .doc("With required, SSL listeners need a client certificate even without security.protocol=mtls."
+                    + " The other values take effect only for one listener, after listener.name.NAME.");
     static final ConfigKey<Optional<Protocol>> PROTOCOL = ConfigKey.of(
                     "kafka.security.protocol",
                     PROTOCOLS,
                     text -> text.isEmpty() ? Optional.<Protocol>empty() : Optional.of(protocol(text)))
             .withDefault("")
-            .doc("Empty means SSL if the broker uses TLS, else PLAINTEXT."
-                    + " With security.protocol=mtls, SSL clients need a certificate and PLAINTEXT is refused.");
+            .doc("The protocol of the first Kafka listener. Empty means what its name says;"
+                    + " without a name, SSL if the broker uses TLS, else PLAINTEXT.");
     static final ConfigKey<List<String>> SASL_MECHANISMS = ConfigKey.of(
                     "sasl.enabled.mechanisms", "list of " + String.join(", ", MECHANISMS), KafkaKeys::mechanisms)
             .withDefault("SCRAM-SHA-256,SCRAM-SHA-512")
-            .doc("The mechanisms that the Kafka listener offers with SASL_SSL or SASL_PLAINTEXT.");
+            .doc("The mechanisms that a Kafka listener offers with SASL_SSL or SASL_PLAINTEXT.");
     static final ConfigKey<Boolean> PLAIN_WITHOUT_TLS = ConfigKey.bool("sasl.plain.allow.plaintext")
             .withDefault("false")
             .doc("Whether PLAIN may be enabled with SASL_PLAINTEXT, which sends passwords unencrypted.");
@@ -42,93 +57,123 @@ final class KafkaKeys {
             .withDefault("true")
             .doc("Whether a Kafka client's metadata request may create a topic that does not exist.");
 
-    /** @param protocol the one that its prefix names, if any */
-    record Address(Endpoint endpoint, Optional<Protocol> protocol) {}
-
     private KafkaKeys() {}
 
-    static Optional<Listener> listener(Config config) {
-        Optional<Endpoint> advertised = config.value(ADVERTISED_LISTENERS).map(Address::endpoint);
-        return config.value(LISTENERS).map(bind -> new Listener(bind.endpoint(), advertised));
+    /** By name, in the file's order. */
+    static Map<String, Listener> listeners(Config config) {
+        Map<String, Endpoint> advertised = config.value(ADVERTISED_LISTENERS);
+        Map<String, Listener> listeners = new LinkedHashMap<>();
+        config.value(LISTENERS)
+                .forEach((name, bind) ->
+                        listeners.put(name, new Listener(bind, Optional.ofNullable(advertised.get(name)))));
+        if (isSingle(config)) {
+            // Either key may name the only listener.
+            Endpoint bind = config.value(LISTENERS).values().iterator().next();
+            return Map.of(
+                    names(config)
+                            .filter(name -> !name.equals(DEFAULT_NAME))
+                            .findFirst()
+                            .orElse(DEFAULT_NAME),
+                    new Listener(bind, advertised.values().stream().findFirst()));
+        }
+        return listeners;
+    }
+
+    private static boolean isSingle(Config config) {
+        return config.value(LISTENERS).size() == 1
+                && config.value(ADVERTISED_LISTENERS).size() <= 1
+                && names(config)
+                                .filter(name -> !name.equals(DEFAULT_NAME))
+                                .distinct()
+                                .count()
+                        <= 1;
+    }
+
+    private static Stream<String> names(Config config) {
+        return Stream.of(LISTENERS, ADVERTISED_LISTENERS).flatMap(key -> config.value(key).keySet().stream());
     }
 
     /** Throws {@link IllegalArgumentException} if keys contradict each other, or would bypass the gRPC listener's checks. */
     static KafkaConfig read(Config config, SecurityConfig security) {
-        Optional<Listener> listener = listener(config);
+        if (!isSingle(config)) {
+            config.value(ADVERTISED_LISTENERS)
+                    .keySet()
+                    .forEach(name -> require(
+                            config.value(LISTENERS).containsKey(name),
+                            ADVERTISED_LISTENERS,
+                            "kafka.listeners to have the listener " + name + ", with the same protocol or name"));
+        }
+        Protocol unnamed =
+                config.value(PROTOCOL).orElse(security.tls().isPresent() ? Protocol.SSL : Protocol.PLAINTEXT);
+        List<KafkaListenerConfig> all = new ArrayList<>();
+        listeners(config).forEach((name, address) -> {
+            Protocol protocol = named(config, name, all.isEmpty()).orElse(unnamed);
+            all.add(new KafkaListenerReader(name, protocol, config, security).read(address));
+        });
         require(
-                listener.isPresent() || config.value(ADVERTISED_LISTENERS).isEmpty(),
-                ADVERTISED_LISTENERS,
-                "kafka.listeners");
-        Protocol protocol = chosen(config).orElse(security.tls().isPresent() ? Protocol.SSL : Protocol.PLAINTEXT);
-        KafkaConfig kafka = new KafkaConfig(
-                listener,
-                protocol,
-                protocol.usesSasl() ? config.value(SASL_MECHANISMS) : List.of(),
+                !config.value(CLIENT_AUTH).equals(Optional.of(ClientAuth.REQUIRED))
+                        || security.mutual()
+                        || all.stream().anyMatch(listener -> listener.protocol().usesTls()),
+                CLIENT_AUTH,
+                "a Kafka listener with SSL; security.protocol=mtls requires certificates from all clients");
+        Optional<KafkaListenerConfig> first = all.stream().findFirst();
+        return new KafkaConfig(
+                first.map(KafkaListenerConfig::address),
+                first.map(KafkaListenerConfig::protocol).orElse(unnamed),
+                first.map(KafkaListenerConfig::saslMechanisms).orElse(List.of()),
                 config.value(MAX_IDLE),
-                config.value(AUTO_CREATE_TOPICS));
-        listener.ifPresent(open -> check(config, security, kafka, open));
-        return kafka;
+                config.value(AUTO_CREATE_TOPICS),
+                all);
     }
 
-    private static void check(Config config, SecurityConfig security, KafkaConfig kafka, Listener listener) {
-        if (kafka.protocol().usesTls()) {
-            require(
-                    security.tls().isPresent(),
-                    LISTENERS,
-                    "tls.cert.file and security.protocol=tls or mtls to use " + kafka.protocol());
-            SecurityKeys.requireCertifiable(listener, ADVERTISED_LISTENERS);
-        } else {
-            require(
-                    !kafka.saslMechanisms().contains("PLAIN") || config.value(PLAIN_WITHOUT_TLS),
-                    SASL_MECHANISMS,
-                    "SASL_SSL for PLAIN, or sasl.plain.allow.plaintext=true to send passwords unencrypted");
-        }
-        if (kafka.protocol() == Protocol.PLAINTEXT) {
-            // ACLs need mtls, so this also keeps anonymous clients away from a cluster that enforces them.
-            require(
-                    !security.mutual(),
-                    LISTENERS,
-                    "SSL, SASL_SSL or SASL_PLAINTEXT with security.protocol=mtls:"
-                            + " PLAINTEXT would let clients bypass authentication and ACLs");
-            if (security.tls().isEmpty() && config.value(SecurityKeys.PROTOCOL) == SecurityConfig.Protocol.AUTO) {
-                SecurityKeys.requireLoopback(listener.bind(), LISTENERS);
+    /** What a valid file allows although its author may not expect it. */
+    static void warn(Config config, SecurityConfig security, Consumer<String> warnings) {
+        List<KafkaListenerConfig> all = read(config, security).listeners();
+        config.value(CLIENT_AUTH)
+                .ifPresent(value -> all.stream()
+                        .filter(listener -> listener.protocol().usesTls() && listener.clientAuth() != value)
+                        .filter(listener -> config.given(ListenerKeys.key(listener.name(), CLIENT_AUTH))
+                                .isEmpty())
+                        .forEach(listener -> warnings.accept("\"" + CLIENT_AUTH + "\" has no effect on "
+                                + listener.name() + "; use " + ListenerKeys.key(listener.name(), CLIENT_AUTH))));
+        for (KafkaListenerConfig listener : all) {
+            if (listener.admitsAnonymous() && security.aclsEnforced()) {
+                warnings.accept("anyone who can connect to the Kafka listener " + listener.name()
+                        + " has the rights of the principal ANONYMOUS");
             }
         }
     }
 
-    private static Optional<Protocol> chosen(Config config) {
-        List<Protocol> named = Stream.of(
-                        config.value(PROTOCOL),
-                        config.value(LISTENERS).flatMap(Address::protocol),
-                        config.value(ADVERTISED_LISTENERS).flatMap(Address::protocol))
-                .flatMap(Optional::stream)
-                .distinct()
-                .toList();
-        if (named.size() > 1) {
-            throw new IllegalArgumentException("\"" + PROTOCOL + "\", \"" + LISTENERS + "\" and \""
-                    + ADVERTISED_LISTENERS + "\" must name the same protocol, not " + named);
+    /** The protocol that the listener's name stands for; empty for a listener without a name. */
+    private static Optional<Protocol> named(Config config, String name, boolean isFirst) {
+        Map<String, String> map = config.value(PROTOCOL_MAP);
+        Optional<Protocol> named = ListenerNames.protocolOf(name, map);
+        if (named.isEmpty() && (!name.equals(DEFAULT_NAME) || map.containsKey(name))) {
+            throw new IllegalArgumentException("\"" + LISTENERS + "\": expected the protocol " + PROTOCOLS
+                    + ", or a name that " + PROTOCOL_MAP + " maps to one, not " + name);
         }
-        return named.stream().findFirst();
+        require(isFirst || named.isPresent(), LISTENERS, "a NAME:// for each address but the first");
+        Optional<Protocol> chosen = config.value(PROTOCOL);
+        if (isFirst && named.isPresent() && chosen.isPresent() && !named.equals(chosen)) {
+            throw new IllegalArgumentException("\"" + PROTOCOL + "\" and the first of \"" + LISTENERS
+                    + "\" must name the same protocol, not " + chosen.get() + " and " + named.get());
+        }
+        return named;
     }
 
-    private static ConfigKey<Optional<Address>> address(String name) {
-        return ConfigKey.of(
-                        name,
-                        "host:port, kafka://host:port or PROTOCOL://host:port",
-                        text -> text.isEmpty() ? Optional.<Address>empty() : Optional.of(parseAddress(text)))
+    private static ConfigKey<Map<String, Endpoint>> addresses(String name) {
+        return ConfigKey.of(name, "host:port, or a list of NAME://host:port", ListenerNames::addresses)
                 .withDefault("");
     }
 
-    private static Address parseAddress(String text) {
-        if (text.contains(",")) {
-            throw new IllegalArgumentException("expected one address: a broker has one Kafka listener");
+    private static Optional<ClientAuth> clientAuth(String text) {
+        Optional<ClientAuth> value = Arrays.stream(ClientAuth.values())
+                .filter(each -> each.name().equalsIgnoreCase(text))
+                .findFirst();
+        if (value.isEmpty() && !text.isEmpty()) {
+            throw new IllegalArgumentException("expected none, requested or required");
         }
-        String[] parts = text.split("://", 2);
-        String address = parts[parts.length - 1];
-        // As in Kafka, no host means all addresses.
-        Endpoint endpoint = Endpoint.parse(address.matches(":\\d+") ? "0.0.0.0" + address : address);
-        boolean namesProtocol = parts.length == 2 && !parts[0].equals("kafka");
-        return new Address(endpoint, namesProtocol ? Optional.of(protocol(parts[0])) : Optional.empty());
+        return value;
     }
 
     private static Protocol protocol(String text) {

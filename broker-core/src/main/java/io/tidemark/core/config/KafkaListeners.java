@@ -1,28 +1,32 @@
 package io.tidemark.core.config;
 
+import static io.tidemark.core.config.ListenerNames.items;
+import static io.tidemark.core.config.ListenerNames.upper;
+
 import io.tidemark.core.config.KafkaConfig.Protocol;
 import io.tidemark.model.Endpoint;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Derives Tidemark's four listeners from {@code listeners} in Kafka's form, as docs/configuration.md describes. Pure. */
+/** Derives Tidemark's listeners from {@code listeners} in Kafka's form, as docs/listeners.md describes. Pure. */
 final class KafkaListeners {
     private static final String LISTENERS = "listeners";
     private static final String ADVERTISED = "advertised.listeners";
-    private static final String PROTOCOL_MAP = "listener.security.protocol.map";
+    private static final String PROTOCOL_MAP = KafkaKeys.PROTOCOL_MAP.name();
     private static final String INTER_BROKER_NAME = "inter.broker.listener.name";
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
     private static final String CONTROL_PLANE = "control.plane.listener.name";
+    private static final String CONTROLLERS = "controller.listener.names";
+    private static final String PEER = "peer.listeners";
     private static final String GRPC = "client";
     private static final String ANY = "0.0.0.0";
 
@@ -32,7 +36,8 @@ final class KafkaListeners {
     private final Map<String, String> file;
     private final Supplier<Optional<String>> hostName;
     private final Consumer<String> warnings;
-    private final Map<String, String> protocols = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, String> protocols = new TreeMap<>();
+    private final Set<String> mentioned = new TreeSet<>();
     private final SortedMap<String, String> derived = new TreeMap<>();
     private final List<String> chosen = new ArrayList<>();
     private boolean grpcNameIsTaken;
@@ -45,12 +50,14 @@ final class KafkaListeners {
 
     /** The keys to add or replace. Throws {@link IllegalArgumentException} with the error. */
     SortedMap<String, String> translate() {
-        for (String item : items(text(PROTOCOL_MAP))) {
-            String[] pair = item.split("\\s*:\\s*", -1);
-            require(pair.length == 2, PROTOCOL_MAP, "expected NAME:PROTOCOL, separated by commas");
-            protocols.put(pair[0], pair[1]);
-            grpcNameIsTaken |= pair[0].equals(GRPC);
+        try {
+            protocols.putAll(ListenerNames.protocolMap(text(PROTOCOL_MAP)));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("\"" + PROTOCOL_MAP + "\": " + e.getMessage(), e);
         }
+        mentioned.addAll(protocols.keySet());
+        mentioned.addAll(items(upper(text(CONTROLLERS))));
+        grpcNameIsTaken = items(text(PROTOCOL_MAP)).stream().anyMatch(item -> item.matches(GRPC + "\\s*:.*"));
         if (hasKafkaForm(LISTENERS)) {
             derive(addresses(LISTENERS, text(LISTENERS)));
         } else if (!file.containsKey(LISTENERS) && hasKafkaForm(ADVERTISED)) {
@@ -61,14 +68,22 @@ final class KafkaListeners {
                             + " listeners=PLAINTEXT://127.0.0.1:9092. Set it before you remove those keys, or to accept other hosts");
             derive(addresses(LISTENERS, "PLAINTEXT://127.0.0.1:9092"));
         } else {
-            for (String key : List.of(PROTOCOL_MAP, INTER_BROKER_NAME, INTER_BROKER_PROTOCOL, CONTROL_PLANE)) {
+            for (String key :
+                    List.of(PROTOCOL_MAP, INTER_BROKER_NAME, INTER_BROKER_PROTOCOL, CONTROL_PLANE, CONTROLLERS)) {
                 require(
-                        text(key).isEmpty(),
+                        text(key).isEmpty()
+                                || (key.equals(PROTOCOL_MAP)
+                                        && !text(KafkaKeys.LISTENERS.name()).isEmpty()),
                         key,
-                        "it needs listeners in Kafka's form; otherwise use security.protocol and kafka.security.protocol");
+                        "it needs listeners in Kafka's form; otherwise use security.protocol and kafka.listeners");
             }
         }
         return derived;
+    }
+
+    /** The names of the listeners that the file mentions, opened or not. Complete after {@link #translate}. */
+    Set<String> mentioned() {
+        return mentioned;
     }
 
     /** Equivalents do not count: adding log.retention.hours to a running broker's file must not move its ports. */
@@ -79,11 +94,13 @@ final class KafkaListeners {
                 && file.keySet().stream().anyMatch(KafkaListeners::marksKafkasFile);
     }
 
-    /** The two counts of threads are in Kafka's stock file, and have marked a file as Kafka's since before they had an effect. */
+    /** The keys named here have marked a file as Kafka's since before they were Tidemark's. */
     private static boolean marksKafkasFile(String key) {
         return key.equals(BrokerKeys.NUM_NETWORK_THREADS.name())
                 || key.equals(BrokerKeys.NUM_IO_THREADS.name())
                 || SecurityKeys.isKafkas(key)
+                || key.equals(PROTOCOL_MAP)
+                || key.equals(KafkaKeys.CLIENT_AUTH.name())
                 || KafkaBrokerKeys.rule(key)
                         .filter(rule -> !(rule instanceof KafkaBrokerKeys.Equivalent))
                         .isPresent();
@@ -96,52 +113,83 @@ final class KafkaListeners {
 
     private void derive(Map<String, Endpoint> binds) {
         for (String key : List.of("kafka.listeners", "kafka.advertised.listeners")) {
-            require(text(key).isEmpty(), key, "\"listeners\" in Kafka's form already sets the Kafka listener");
+            require(text(key).isEmpty(), key, "\"listeners\" in Kafka's form already sets the Kafka listeners");
         }
         Map<String, Endpoint> advertised = addresses(ADVERTISED, text(ADVERTISED));
         Optional<Endpoint> grpcBind = Optional.ofNullable(binds.remove(GRPC));
         Optional<Endpoint> grpcAdvertised = Optional.ofNullable(advertised.remove(GRPC));
+        mentioned.addAll(binds.keySet());
+        dropControllers(binds, advertised);
         advertised
                 .keySet()
                 .forEach(name -> require(binds.containsKey(name), ADVERTISED, name + " is not in listeners"));
+        require(!binds.isEmpty(), LISTENERS, "expected a listener for clients, besides those of controllers");
         Map<String, Listener> all = new LinkedHashMap<>();
         binds.forEach((name, bind) -> all.put(name, listener(bind, Optional.ofNullable(advertised.get(name)))));
-        if (all.remove(text(CONTROL_PLANE).toUpperCase(Locale.ROOT)) != null) {
-            warnings.accept("\"" + CONTROL_PLANE + "\" has no effect: the controller connects to peer.listeners");
-        }
         String inner = interBroker(List.copyOf(all.keySet()));
-        List<String> outer = all.keySet().stream()
-                .filter(name -> all.size() == 1 || !name.equals(inner))
-                .toList();
-        require(
-                outer.size() == 1,
-                LISTENERS,
-                "a broker has one listener for Kafka's clients, besides that of " + INTER_BROKER_NAME + "; keep one of "
-                        + outer);
-        Listener kafka = Objects.requireNonNull(all.get(outer.get(0)));
-        Listener brokers = all.getOrDefault(inner, kafka);
-        put("kafka.", protocol(outer.get(0)).name(), kafka);
-        secure(binds);
+        secure(binds, grpcBind.isEmpty() && !file.containsKey(PEER) && isOpenAndApart(inner, binds));
+
+        // The inter-broker listener goes last, because a broker of an earlier release registers only the other one.
+        Optional<Listener> internal = all.size() > 1 ? Optional.ofNullable(all.remove(inner)) : Optional.empty();
+        Listener kafka = all.values().iterator().next();
+        Listener brokers = internal.orElse(kafka);
+        boolean forBrokersAlone = internal.isPresent() && isForBrokersAlone(inner, brokers);
+        if (!forBrokersAlone) {
+            internal.ifPresent(listener -> all.put(inner, listener));
+        }
+        put("kafka.", all);
 
         int port = kafka.bind().port();
         Listener grpc = grpcBind.map(bind -> new Listener(
                         bind, advertisedAt(brokers, bind.port()).filter(address -> !SecurityKeys.isLoopback(bind))))
                 .orElseGet(() -> beside(brokers, port, 1, "Tidemark's clients"));
-        put("", GRPC, new Listener(grpc.bind(), grpcAdvertised.or(grpc::advertised)));
+        put("", Map.of(GRPC, new Listener(grpc.bind(), grpcAdvertised.or(grpc::advertised))));
         derived.putIfAbsent(ADVERTISED, "");
-        if (all.size() > 1) {
-            warnings.accept("\"listeners\": Kafka's clients can use only " + outer.get(0) + ", because " + inner
-                    + " is for brokers, which do not use Kafka's protocol");
-        }
-        if (!file.containsKey("peer.listeners")) {
-            put("peer.", "peer", all.size() > 1 ? brokers : beside(brokers, port, 2, "brokers"));
+        if (!file.containsKey(PEER)) {
+            put("peer.", Map.of("peer", forBrokersAlone ? brokers : beside(brokers, port, 2, "brokers")));
         }
         if (!file.containsKey("http.listeners")) {
-            put("http.", "http", beside(new Listener(new Endpoint("127.0.0.1", 0), Optional.empty()), port, 3, "HTTP"));
+            Listener loopback = new Listener(new Endpoint("127.0.0.1", 0), Optional.empty());
+            put("http.", Map.of("http", beside(loopback, port, 3, "HTTP")));
         }
         if (!chosen.isEmpty()) {
             warnings.accept("\"listeners\" is for Kafka's clients; the broker also opens " + String.join(", ", chosen));
         }
+    }
+
+    private void dropControllers(Map<String, Endpoint> binds, Map<String, Endpoint> advertised) {
+        for (String key : List.of(CONTROL_PLANE, CONTROLLERS)) {
+            for (String name : items(upper(text(key)))) {
+                advertised.remove(name);
+                if (binds.remove(name) != null) {
+                    warnings.accept(
+                            "\"" + key + "\": " + name + " is not opened, because the controller uses peer.listeners");
+                }
+            }
+        }
+    }
+
+    /**
+     * Brokers do not use Kafka's protocol, so they cannot share a port with its clients. They keep this one if the file puts them
+     * there, or if opening it to clients would undo mutual TLS.
+     */
+    private boolean isForBrokersAlone(String name, Listener listener) {
+        String why;
+        if (file.containsKey(PEER)) {
+            int port = listener.bind().port();
+            why = port != 0 && text(PEER).endsWith(":" + port) ? "peer.listeners has its port" : "";
+        } else if (!text("peer." + ADVERTISED).isEmpty()) {
+            why = "peer.advertised.listeners refers to it";
+        } else {
+            boolean mutual = !text(SecurityKeys.CERT_FILE.name()).isEmpty()
+                    && text(SecurityKeys.PROTOCOL.name()).matches("|auto|mtls");
+            why = mutual && protocol(name) == Protocol.PLAINTEXT ? "it would let clients bypass mutual TLS" : "";
+        }
+        if (!why.isEmpty()) {
+            warnings.accept("\"listeners\": " + name + " is for brokers alone, because " + why
+                    + ". To open it to Kafka's clients, set peer.listeners to another port");
+        }
+        return !why.isEmpty();
     }
 
     private String interBroker(List<String> names) {
@@ -153,37 +201,55 @@ final class KafkaListeners {
         if (text(key).isEmpty()) {
             return names.size() == 1 ? names.get(0) : Protocol.PLAINTEXT.name();
         }
-        String name = text(key).toUpperCase(Locale.ROOT);
+        String name = upper(text(key));
         require(names.contains(name), key, "expected one of the listeners " + names);
         return name;
     }
 
-    /** The other listeners may be open to anyone only if Kafka's are: otherwise they would bypass its authentication. */
-    private void secure(Map<String, Endpoint> binds) {
+    /** Whether anyone may use that listener, and it is bound to one address, which no protected listener names. */
+    private boolean isOpenAndApart(String name, Map<String, Endpoint> binds) {
+        Endpoint bind = binds.get(name);
+        return bind != null
+                && protocol(name) == Protocol.PLAINTEXT
+                && !Addresses.isWildcard(bind)
+                && binds.entrySet().stream()
+                        .noneMatch(other -> protocol(other.getKey()) != Protocol.PLAINTEXT
+                                && other.getValue().host().equals(bind.host()));
+    }
+
+    /**
+     * The other listeners may be open to anyone only where Kafka's are: otherwise they would bypass its authentication.
+     *
+     * @param besideOpenListener whether they are bound to an address of an internal network, at which Kafka's listener is open
+     */
+    private void secure(Map<String, Endpoint> binds, boolean besideOpenListener) {
         List<Protocol> used = binds.keySet().stream().map(this::protocol).toList();
         if (!text(SecurityKeys.CERT_FILE.name()).isEmpty()) {
             return;
         }
-        require(
-                used.stream().noneMatch(Protocol::usesTls),
-                LISTENERS,
-                "SSL and SASL_SSL need tls.cert.file and tls.ca.file");
+        binds.keySet()
+                .forEach(name -> require(
+                        !protocol(name).usesTls()
+                                || file.keySet().stream()
+                                        .anyMatch(key -> ListenerKeyTranslation.isCertificateOf(name, key)),
+                        LISTENERS,
+                        "SSL and SASL_SSL need tls.cert.file and tls.ca.file, or "
+                                + ListenerKeys.key(name, SecurityKeys.CERT_FILE)));
         String security = text(SecurityKeys.PROTOCOL.name());
         if ((security.isEmpty() || security.equals("auto"))
                 && !binds.values().stream().allMatch(SecurityKeys::isLoopback)) {
             require(
-                    used.stream().noneMatch(Protocol::usesSasl),
+                    besideOpenListener || used.stream().allMatch(Protocol.PLAINTEXT::equals),
                     LISTENERS,
-                    "SASL protects only the Kafka listener. Set tls.cert.file to protect those for Tidemark's clients and for"
+                    (used.stream().anyMatch(Protocol::usesSasl) ? "SASL" : "SSL")
+                            + " protects only the Kafka listener. Set tls.cert.file to protect those for Tidemark's clients and for"
                             + " brokers, or security.protocol=plaintext to let anyone use them");
             derived.put(SecurityKeys.PROTOCOL.name(), "plaintext");
         }
     }
 
     private Protocol protocol(String name) {
-        return Arrays.stream(Protocol.values())
-                .filter(protocol -> protocol.name().equalsIgnoreCase(protocols.getOrDefault(name, name)))
-                .findFirst()
+        return ListenerNames.protocolOf(name, protocols)
                 .orElseThrow(() -> error(
                         LISTENERS,
                         "expected client://, PLAINTEXT://, SSL://, SASL_PLAINTEXT://, SASL_SSL://, or a name that "
@@ -210,10 +276,17 @@ final class KafkaListeners {
         return other.advertised().filter(address -> port != 0).map(address -> new Endpoint(address.host(), port));
     }
 
-    private void put(String prefix, String scheme, Listener listener) {
-        derived.put(prefix + LISTENERS, scheme + "://" + listener.bind());
-        if (prefix.isEmpty() || text(prefix + ADVERTISED).isEmpty()) {
-            listener.advertised().ifPresent(address -> derived.put(prefix + ADVERTISED, scheme + "://" + address));
+    private void put(String prefix, Map<String, Listener> byName) {
+        List<String> binds = new ArrayList<>();
+        List<String> advertised = new ArrayList<>();
+        byName.forEach((name, listener) -> {
+            binds.add(name + "://" + listener.bind());
+            listener.advertised().ifPresent(address -> advertised.add(name + "://" + address));
+        });
+        derived.put(prefix + LISTENERS, String.join(",", binds));
+        if (!advertised.isEmpty()
+                && (prefix.isEmpty() || text(prefix + ADVERTISED).isEmpty())) {
+            derived.put(prefix + ADVERTISED, String.join(",", advertised));
         }
     }
 
@@ -223,10 +296,10 @@ final class KafkaListeners {
         for (String item : items(text)) {
             require(item.matches("[\\w-]+://\\S*:[0-9]{1,5}"), key, "expected NAME://host:port, separated by commas");
             String[] parts = item.split("://", 2);
-            String name = parts[0].equals(GRPC) && !grpcNameIsTaken ? GRPC : parts[0].toUpperCase(Locale.ROOT);
+            String name = parts[0].equals(GRPC) && !grpcNameIsTaken ? GRPC : upper(parts[0]);
             Endpoint address;
             try {
-                address = Endpoint.parse(parts[1].matches(":[0-9]+") ? ANY + parts[1] : parts[1]);
+                address = ListenerNames.endpoint(parts[1]);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("\"" + key + "\": " + e.getMessage(), e);
             }
@@ -237,13 +310,6 @@ final class KafkaListeners {
 
     private String text(String key) {
         return file.getOrDefault(key, "").trim();
-    }
-
-    private static List<String> items(String list) {
-        return Arrays.stream(list.split(",", -1))
-                .map(String::trim)
-                .filter(item -> !item.isEmpty())
-                .toList();
     }
 
     private static void require(boolean holds, String key, String problem) {

@@ -43,7 +43,7 @@ public final class LiveConfig {
     /** Why the key cannot be overridden for a broker, or for {@link BrokerPolicy#CLUSTER}; empty if it can. */
     public static Optional<String> keyRefusal(int brokerId, String key) {
         if (scope(key) == Source.FILE) {
-            return BrokerKeys.ALL
+            return ListenerKeys.definition(List.of(key))
                     .unknown(key)
                     .or(() -> Optional.of("\"" + key
                             + "\" is read when a broker starts: change it in the broker's file and restart it"));
@@ -95,7 +95,7 @@ public final class LiveConfig {
     /** Every documented key of a broker, by name, then the other keys of its overrides; {@code file} is what it was started with. */
     public static List<ConfigEntry> ofBroker(int brokerId, Map<String, String> file, BrokerPolicy policy) {
         List<ConfigEntry> entries = new ArrayList<>();
-        for (ConfigKey<?> key : BrokerKeys.ALL.keys()) {
+        for (ConfigKey<?> key : ListenerKeys.definition(file.keySet()).keys()) {
             SortedMap<Source, String> values = new TreeMap<>();
             values.put(Source.DEFAULT, key.defaultText().orElse(""));
             putIfSet(values, Source.FILE, file.get(key.name()));
@@ -125,7 +125,9 @@ public final class LiveConfig {
     /** The documented keys in which a broker's file differs from what it was when the broker started, by name. */
     public static List<PendingSetting> pending(Map<String, String> started, Map<String, String> now) {
         List<PendingSetting> settings = new ArrayList<>();
-        for (ConfigKey<?> key : BrokerKeys.ALL.keys()) {
+        List<String> names = new ArrayList<>(started.keySet());
+        names.addAll(now.keySet());
+        for (ConfigKey<?> key : ListenerKeys.definition(names).keys()) {
             Optional<String> running =
                     Optional.ofNullable(started.get(key.name())).map(String::trim);
             Optional<String> pending = Optional.ofNullable(now.get(key.name())).map(String::trim);

@@ -42,6 +42,7 @@ final class KafkaConfigTest {
         "kafka.listeners=SASL_PLAINTEXT://h:1 sasl.enabled.mechanisms=PLAIN sasl.plain.allow.plaintext=true, h:1, SASL_PLAINTEXT",
         MTLS + "kafka.listeners=PLAINTEXT://h:1 security.protocol=tls, h:1, PLAINTEXT",
         ACLS + "kafka.listeners=h:1, h:1, SSL",
+        ACLS + "kafka.listeners=h:1 kafka.security.protocol=PLAINTEXT, h:1, PLAINTEXT",
         ACLS + "kafka.listeners=SASL_SSL://h:1 sasl.enabled.mechanisms=PLAIN, h:1, SASL_SSL"
     })
     void shouldReadAddressAndProtocol(String settings, String bind, KafkaConfig.Protocol protocol) {
@@ -58,7 +59,6 @@ final class KafkaConfigTest {
             value = {
                 "kafka.listeners=localhost | expected host:port",
                 "kafka.listeners=INTERNAL://h:1 | expected the protocol PLAINTEXT",
-                "kafka.listeners=SSL://h:1,PLAINTEXT://h:2 | one Kafka listener",
                 "kafka.listeners=0.0.0.0:1 | \"kafka.advertised.listeners\" is needed",
                 "kafka.listeners=127.0.0.1:9092 | are both 127.0.0.1:9092",
                 "kafka.listeners=:9094 kafka.advertised.listeners=h:1 | both need port 9094",
@@ -71,7 +71,6 @@ final class KafkaConfigTest {
                 "sasl.enabled.mechanisms= | one or more of PLAIN",
                 MTLS + "kafka.listeners=a_b:1 | TLS cannot verify",
                 MTLS + "kafka.listeners=PLAINTEXT://localhost:1 | bypass authentication",
-                ACLS + "kafka.listeners=h:1 kafka.security.protocol=PLAINTEXT | bypass authentication and ACLs",
                 "acl.enable=true kafka.listeners=SASL_PLAINTEXT://h:1 | needs security.protocol=mtls"
             })
     void shouldRefuse(String settings, String reason) {

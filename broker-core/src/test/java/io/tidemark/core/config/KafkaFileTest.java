@@ -146,7 +146,7 @@ final class KafkaFileTest {
             listeners=client://h:1 listener.security.protocol.map=client:PLAINTEXT | h:1 h:1001 h:2001 127.0.0.1:3001
             listeners=SASL_SSL://h:1 tls.cert.file=c tls.ca.file=a | h:1 h:1001 h:2001 127.0.0.1:3001
             listeners=IN://i:1,OUT://o:2 advertised.listeners=in://a:3,out://b:4 inter.broker.listener.name=IN \
-            listener.security.protocol.map=IN:PLAINTEXT,OUT:PLAINTEXT | o:2>b:4 i:1002>a:1002 i:1>a:3 127.0.0.1:3002
+            listener.security.protocol.map=IN:PLAINTEXT,OUT:PLAINTEXT | o:2>b:4 i:1002>a:1002 i:2002>a:2002 127.0.0.1:3002
             """)
     void shouldDeriveTheListeners(String settings, String expected) {
         BrokerConfig config = valid(settings);
@@ -184,7 +184,6 @@ final class KafkaFileTest {
             listeners=PLAINTEXT://localhost:1 peer.listeners=peer://h:2 | to listen beyond loopback
             listeners=PLAINTEXT://h:1 tls.cert.file=c tls.ca.file=a     | (from "listeners") needs SSL
             listeners=PLAINTEXT://h:1 kafka.listeners=h:2    | already sets the Kafka listener
-            listeners=PLAINTEXT://h:1,SSL://h:2,SASL_SSL://h:3 | keep one of [SSL, SASL_SSL]
             listeners=PLAINTEXT://h:1 advertised.listeners=SSL://h:1 | SSL is not in listeners
             listeners=PLAINTXT://h:1                         | not PLAINTXT
             listeners=PLAINTEXT://h:65000                    | would be 66000

@@ -1,11 +1,16 @@
 package io.tidemark.cli.broker;
 
+import com.google.gson.JsonObject;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.PropertyTable;
+import io.tidemark.client.net.Metadata;
 import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.Endpoint;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,7 +33,15 @@ public final class BrokerDescribe implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BrokerStatus broker = BrokerSession.talk(cluster, output, session -> session.broker(brokerId));
+        return BrokerSession.talk(
+                cluster,
+                output,
+                session -> print(
+                        session.broker(brokerId), session.metadata().brokers().get(brokerId)));
+    }
+
+    /** @param live null if the broker is down; then its Kafka listeners are not known */
+    private int print(BrokerStatus broker, Metadata.@Nullable Broker live) {
         PropertyTable facts = new PropertyTable(Integer.toString(brokerId))
                 .with("id", brokerId)
                 .with("state", BrokerReport.state(broker))
@@ -39,7 +52,18 @@ public final class BrokerDescribe implements Callable<Integer> {
                 .with("out of sync", broker.outOfSync())
                 .with("leads", broker.leaders())
                 .with("no alternative leader", broker.pinned().isEmpty() ? "-" : BrokerReport.pinned(broker));
-        output.output().facts(BrokerReport.json(broker), facts);
+        JsonObject listeners = new JsonObject();
+        if (live != null) {
+            for (Map.Entry<String, Endpoint> listener : live.kafkaListeners().entrySet()) {
+                listeners.addProperty(listener.getKey(), listener.getValue().toString());
+                facts = facts.with(
+                        "Kafka listener " + listener.getKey(),
+                        listener.getValue().toString());
+            }
+        }
+        JsonObject json = BrokerReport.json(broker);
+        json.add("kafkaListeners", listeners);
+        output.output().facts(json, facts);
         return ExitCode.OK;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.cluster;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.broker.ControllerCommand;
 import io.tidemark.cli.support.ClusterOptions;
@@ -7,6 +8,10 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.PropertyTable;
 import io.tidemark.client.net.Metadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -65,8 +70,29 @@ public final class ClusterCommand {
                     .with("partitions", partitions)
                     .with("offline partitions", offline)
                     .with("under-replicated partitions", behind);
+            JsonObject listeners = new JsonObject();
+            for (Map.Entry<String, List<String>> listener :
+                    kafkaListeners(metadata).entrySet()) {
+                JsonArray addresses = new JsonArray();
+                listener.getValue().forEach(addresses::add);
+                listeners.add(listener.getKey(), addresses);
+                facts = facts.with("Kafka listener " + listener.getKey(), String.join(",", listener.getValue()));
+            }
+            json.add("kafkaListeners", listeners);
             output.output().facts(json, facts);
             return ExitCode.OK;
+        }
+
+        /** By name, the addresses of the live brokers that have the listener. */
+        private static Map<String, List<String>> kafkaListeners(Metadata metadata) {
+            Map<String, List<String>> listeners = new TreeMap<>();
+            for (Metadata.Broker broker : metadata.brokers().values()) {
+                broker.kafkaListeners()
+                        .forEach((name, address) -> listeners
+                                .computeIfAbsent(name, first -> new ArrayList<>())
+                                .add(address.toString()));
+            }
+            return listeners;
         }
 
         private static String controller(Metadata metadata) {

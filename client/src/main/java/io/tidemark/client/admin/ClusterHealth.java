@@ -85,7 +85,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: a broker of a later version reports something that this one does not know. */
         OTHER,
         /** A broker cannot fetch the public keys of an issuer of tokens. */
-        TOKEN_KEYS_UNAVAILABLE
+        TOKEN_KEYS_UNAVAILABLE,
+        /** A warning, so that a listener can be added by a rolling restart: some live brokers lack a Kafka listener. */
+        LISTENER_MISSING
     }
 
     /**
@@ -131,6 +133,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         for (Problem problem : ReportedProblems.of(findings)) {
             boolean isWarning = problem.kind() == Kind.WEAK_INTERNAL_TOPIC
                     || problem.kind() == Kind.REPLACED_INTERNAL_TOPIC
+                    || problem.kind() == Kind.LISTENER_MISSING
                     || problem.kind() == Kind.OTHER;
             (isWarning ? warned : all).add(problem);
         }

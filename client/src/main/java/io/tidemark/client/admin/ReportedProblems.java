@@ -40,6 +40,7 @@ final class ReportedProblems {
             case WEAK_INTERNAL_TOPIC -> ClusterHealth.Kind.WEAK_INTERNAL_TOPIC;
             case REPLACED_INTERNAL_TOPIC -> ClusterHealth.Kind.REPLACED_INTERNAL_TOPIC;
             case TOKEN_KEYS_UNAVAILABLE -> ClusterHealth.Kind.TOKEN_KEYS_UNAVAILABLE;
+            case LISTENER_MISSING -> ClusterHealth.Kind.LISTENER_MISSING;
             case OTHER -> ClusterHealth.Kind.OTHER;
         };
     }

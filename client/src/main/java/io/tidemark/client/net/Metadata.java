@@ -7,6 +7,7 @@ import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +53,31 @@ public record Metadata(
      *
      * @param drained whether it is drained: it leads only where no other replica can, and gets no new replicas
      * @param capacity its published limits and disk state
+     * @param kafkaListeners where Kafka's clients connect, sorted by the listener's name
      */
     public record Broker(
-            int id, Endpoint client, @Nullable Endpoint http, String rack, boolean drained, BrokerCapacity capacity) {
+            int id,
+            Endpoint client,
+            @Nullable Endpoint http,
+            String rack,
+            boolean drained,
+            BrokerCapacity capacity,
+            Map<String, Endpoint> kafkaListeners) {
+        public Broker {
+            kafkaListeners = Collections.unmodifiableMap(new TreeMap<>(kafkaListeners));
+        }
+
+        /** One without Kafka listeners. */
+        public Broker(
+                int id,
+                Endpoint client,
+                @Nullable Endpoint http,
+                String rack,
+                boolean drained,
+                BrokerCapacity capacity) {
+            this(id, client, http, rack, drained, capacity, Map.of());
+        }
+
         /** One that publishes no capacity. */
         public Broker(int id, Endpoint client, @Nullable Endpoint http, String rack, boolean drained) {
             this(id, client, http, rack, drained, BrokerCapacity.UNKNOWN);

@@ -2,6 +2,7 @@ package io.tidemark.client.net;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.mapping.CapacityMapper;
+import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.mapping.Received;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
@@ -176,7 +177,8 @@ final class WireMapper {
                 http,
                 node.getRack(),
                 node.getDrained(),
-                CapacityMapper.fromWire(node.getCapacity()));
+                CapacityMapper.fromWire(node.getCapacity()),
+                ListenersMapper.all(node));
     }
 
     private static Metadata.Topic topic(TopicMetadata topic) {

@@ -4,11 +4,13 @@ import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.tidemark.model.Endpoint;
 import java.io.UncheckedIOException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,26 @@ public final class TrialHandshake {
                     TlsContext.ofListener(() -> own, ClientAuth.REQUIRE, own::authenticate)
                             .newHandler(UnpooledByteBufAllocator.DEFAULT));
         } catch (DecoderException | UncheckedIOException | IllegalArgumentException e) {
+            throw explained(e);
+        }
+    }
+
+    /**
+     * As {@link #verify}, for a server that is no broker to its clients. They are assumed to trust its certificate.
+     *
+     * @throws CertificateException with the reason
+     */
+    public static void verifyServer(Credentials own, Endpoint address) throws CertificateException {
+        try {
+            run(
+                    SslContextBuilder.forClient()
+                            .endpointIdentificationAlgorithm("HTTPS")
+                            .trustManager(own.chain().get(0))
+                            .build()
+                            .newHandler(UnpooledByteBufAllocator.DEFAULT, address.host(), address.port()),
+                    TlsContext.ofListenerWithoutAlpn(() -> own, ClientAuth.NONE, shown -> {})
+                            .newHandler(UnpooledByteBufAllocator.DEFAULT));
+        } catch (DecoderException | SSLException | UncheckedIOException | IllegalArgumentException e) {
             throw explained(e);
         }
     }

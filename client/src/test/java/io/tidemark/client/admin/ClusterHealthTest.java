@@ -172,13 +172,16 @@ final class ClusterHealthTest {
     void shouldStayHealthyWithAWarning() {
         Statement well = said(view(7, ALL, partition(1, 4, ALL)));
         Finding weak = new Finding(Finding.Kind.WEAK_INTERNAL_TOPIC, "__consumer_offsets", "one replica");
+        Finding missing = new Finding(Finding.Kind.LISTENER_MISSING, "OUT", "not on 3");
 
         ClusterHealth health = judge(ALL, well, well, well)
-                .withFindings(new TreeMap<>(Map.of(2, List.of(weak))))
+                .withFindings(new TreeMap<>(Map.of(2, List.of(weak, missing))))
                 .withUnresponsive(List.of());
 
         assertThat(health.isHealthy()).isTrue();
         assertThat(health.warnings())
-                .containsExactly(new Problem(Kind.WEAK_INTERNAL_TOPIC, "__consumer_offsets", "broker 2: one replica"));
+                .containsExactly(
+                        new Problem(Kind.WEAK_INTERNAL_TOPIC, "__consumer_offsets", "broker 2: one replica"),
+                        new Problem(Kind.LISTENER_MISSING, "OUT", "broker 2: not on 3"));
     }
 }

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The mapper between messages of {@code store.proto} and records. Throws {@link IllegalArgumentException} on senseless values. */
 final class ZkMessages {
@@ -78,6 +79,9 @@ final class ZkMessages {
             }
         }
         registration.kafka().ifPresent(kafka -> node.setKafka(endpoint(kafka)));
+        registration
+                .kafkaListeners()
+                .forEach((name, address) -> node.getKafkaListenersBuilder().putByName(name, endpoint(address)));
         if (registration.maxFormat() > StorageFormat.FIRST) {
             node.setMaxFormat(registration.maxFormat());
         }
@@ -106,7 +110,9 @@ final class ZkMessages {
                 node.getContinuesEpoch(),
                 capacity(node.getCapacity()),
                 node.hasKafka() ? Optional.of(endpoint(node.getKafka())) : Optional.empty(),
-                StorageFormat.orFirst(node.getMaxFormat()));
+                StorageFormat.orFirst(node.getMaxFormat()),
+                node.getKafkaListeners().getByNameMap().entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, entry -> endpoint(entry.getValue()))));
     }
 
     private static BrokerCapacity capacity(StoredCapacity stored) {

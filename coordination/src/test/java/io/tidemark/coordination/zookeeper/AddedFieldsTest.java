@@ -18,13 +18,17 @@ class AddedFieldsTest {
         Endpoint at = new Endpoint("host", 1);
         Endpoint kafka = new Endpoint("host", 9094);
         BrokerRegistration plain = new BrokerRegistration(1, 5, 7, at, at, at, "", List.of("d"), -1);
-        BrokerRegistration copied = plain.withKafka(kafka)
+        BrokerRegistration copied = plain.withKafkaListeners(Map.of("IN", kafka, "OUT", at))
+                .withKafka(kafka)
+                .withMaxFormat(3)
                 .withCapacity(new BrokerCapacity(3, false))
                 .withDirectoryIds(List.of("e"))
                 .withContinuesEpoch(2)
                 .withBrokerEpoch(6);
 
         assertThat(ZkMessages.broker(1, 6, ZkMessages.broker(copied)).kafka()).contains(kafka);
+        assertThat(ZkMessages.broker(1, 6, ZkMessages.broker(copied)).kafkaListeners())
+                .isEqualTo(Map.of("IN", kafka, "OUT", at));
         assertThat(ZkMessages.broker(1, 5, ZkMessages.broker(plain))).isEqualTo(plain);
         assertThat(ZkCodec.encodeBroker(plain)).doesNotContain("kafka");
     }

@@ -136,7 +136,8 @@ final class GrpcInbound implements Transport.Inbound {
                     config.clientListener().advertisedWith(listeners.clientPort()),
                     config.peerListener().advertisedWith(listeners.peerPort()),
                     config.httpListener().advertisedWith(listeners.httpPort()),
-                    listeners.kafkaAddress());
+                    listeners.kafka().firstAddress(),
+                    listeners.kafka().namedAddresses());
         }
 
         @Override

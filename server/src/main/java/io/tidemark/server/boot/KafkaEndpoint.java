@@ -1,18 +1,17 @@
 package io.tidemark.server.boot;
 
 import io.micrometer.core.instrument.Gauge;
-import io.tidemark.client.tls.Credentials;
 import io.tidemark.core.config.BrokerConfig;
-import io.tidemark.core.config.KafkaConfig;
-import io.tidemark.core.config.Listener;
+import io.tidemark.core.config.KafkaListenerConfig;
 import io.tidemark.model.Endpoint;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.InFlightBytes;
-import io.tidemark.server.audit.Auditor;
+import io.tidemark.server.api.KafkaListenerId;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.kafka.BrokerIdentity;
+import io.tidemark.server.health.MissingListeners;
 import io.tidemark.server.kafka.Disconnects;
 import io.tidemark.server.kafka.KafkaContext;
 import io.tidemark.server.kafka.KafkaLimits;
@@ -25,23 +24,23 @@ import io.tidemark.server.kafka.data.ConsumerSessions;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.groups.GroupRoutes;
 import io.tidemark.server.kafka.quotas.QuotaRoutes;
-import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
-import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Kafka listener of this broker, if {@code kafka.listeners} is set. */
+/** The Kafka listeners of this broker. They share threads, routes and memory budgets. */
 final class KafkaEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoint.class);
     private static final String LABEL = "kafka";
@@ -50,15 +49,40 @@ final class KafkaEndpoint {
     private final BrokerRuntime runtime;
     private final Security security;
     private final Listeners.Components components;
-    private final @Nullable KafkaListener listener;
+    private final List<Open> open = new ArrayList<>();
+
+    private record Open(KafkaListenerId id, Endpoint advertised, KafkaListener listener) {}
 
     KafkaEndpoint(GrpcTransport.Host host, Listeners.Components components) throws IOException {
         this.config = host.config();
         this.runtime = host.runtime();
         this.security = host.security();
         this.components = components;
-        Optional<Listener> address = config.kafka().listener();
-        this.listener = address.isEmpty() ? null : start(address.get(), context(components.requests()));
+        if (config.kafka().listeners().isEmpty()) {
+            return;
+        }
+        Function<Refusals, KafkaContext> contexts = contexts(components.requests());
+        KafkaLogins logins = new KafkaLogins(config.security(), security, components.users());
+        try {
+            for (KafkaListenerConfig listener : config.kafka().listeners()) {
+                open.add(start(listener, contexts, logins));
+            }
+        } catch (IOException e) {
+            stop(Duration.ZERO);
+            throw e;
+        }
+        components
+                .broker()
+                .health()
+                .add(new MissingListeners(
+                        config.brokerId(),
+                        open.stream().map(Open::id).toList(),
+                        () -> components.broker().metadata().view().brokers()));
+    }
+
+    /** What metrics call a listener by its name. */
+    static String label(String name) {
+        return LABEL + "-" + name.toLowerCase(Locale.ROOT);
     }
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
@@ -84,12 +108,8 @@ final class KafkaEndpoint {
         return routes;
     }
 
-    /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
-    private List<SaslMechanism> saslMechanisms() throws IOException {
-        return components.users().mechanisms(config.kafka().saslMechanisms(), config.sasl(), security.verifiers());
-    }
-
-    private KafkaContext context(RequestLayer requests) {
+    /** Gives each listener's context, which differs only in where refusals are counted. */
+    private Function<Refusals, KafkaContext> contexts(RequestLayer requests) {
         BrokerApi api = requests.api();
         ClientBudgets budgets = requests.budgets();
         KafkaLimits limits = new KafkaLimits(
@@ -97,89 +117,95 @@ final class KafkaEndpoint {
                 config.kafka().maxIdle(),
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 budgets);
-        return new KafkaContext(
-                new Routes(
-                        routes(requests),
-                        new BrokerIdentity(components.broker().identity().clusterId(), config.brokerId()),
-                        api.transactions()::isEnabled,
-                        components.broker().metadata()::pendingPush),
+        meter(limits.budget());
+        Routes routes = new Routes(
+                routes(requests),
+                new BrokerIdentity(components.broker().identity().clusterId(), config.brokerId()),
+                api.transactions()::isEnabled,
+                components.broker().metadata()::pendingPush);
+        ClientWarnings warnings = new ClientWarnings(LOG::warn, runtime.clock());
+        return refusals -> new KafkaContext(
+                routes,
                 limits,
                 requests.meters(),
-                new Disconnects(runtime.registry(), refusals(), runtime.clock()),
-                new ClientWarnings(LOG::warn, runtime.clock()),
+                new Disconnects(runtime.registry(), refusals, runtime.clock()),
+                warnings,
                 runtime.clock(),
                 // The first push that a broker accepts is a full one.
                 () -> components.broker().metadata().view().controllerEpoch() >= 0,
                 runtime.storageFailures()::isTripped);
     }
 
-    private KafkaSecurity security() throws IOException {
-        KafkaConfig.Protocol protocol = config.kafka().protocol();
-        Refusals refusals = refusals();
-        Optional<Supplier<Credentials>> own = protocol.usesTls() ? security.credentials() : Optional.empty();
-        if (protocol.usesSasl()) {
-            if (!config.security().mutual()) {
-                LOG.warn("Kafka clients need a password, but gRPC clients need none: security.protocol is not mtls");
-            }
-            return KafkaSecurity.sasl(
-                    own, saslMechanisms(), user -> CertificateJudge.client(user, security::policy, refusals));
-        }
-        return config.security().mutual()
-                ? KafkaSecurity.mutualTls(
-                        own.orElseThrow(),
-                        CertificateJudge.ofClients(
-                                own.orElseThrow(), config.security().certificateNames(), security::policy, refusals))
-                : KafkaSecurity.anonymous(own);
-    }
-
-    private Refusals refusals() {
-        return new Refusals(LABEL, runtime.registry(), runtime.clock(), Auditor.of(security.audit(), LABEL));
-    }
-
-    private KafkaListener start(Listener address, KafkaContext context) throws IOException {
-        KafkaListener started = new KafkaListener(
-                address.bind(), context, security(), runtime.threadCounts().network());
-        started.collectIn(runtime.passes());
-        InFlightBytes budget = context.limits().budget();
-        Gauge.builder("tidemark.connections", started::connectionCount)
-                .tag("listener", LABEL)
-                .register(runtime.registry());
+    private void meter(InFlightBytes budget) {
         Gauge.builder("tidemark.inflight", budget::bytes)
                 .tag("listener", LABEL)
                 .baseUnit("bytes")
                 .register(runtime.registry());
         LoadMeters.sampleBackpressure(runtime.registry(), runtime.scheduler(), LABEL, budget::hasRoom);
-        LOG.info(
-                "listening for Kafka clients on {} ({}), advertised as {}",
-                new Endpoint(address.bind().host(), started.port()),
-                config.kafka().protocol(),
-                address.advertisedWith(started.port()));
-        return started;
     }
 
-    /** What Kafka's clients connect to; empty if the listener is off. */
-    Optional<Endpoint> advertised() {
-        KafkaListener open = listener;
-        return open == null
-                ? Optional.empty()
-                : config.kafka().listener().map(address -> address.advertisedWith(open.port()));
+    private Open start(KafkaListenerConfig settings, Function<Refusals, KafkaContext> contexts, KafkaLogins logins)
+            throws IOException {
+        boolean isOnly = config.kafka().listeners().size() == 1;
+        boolean isUnnamed = isOnly && settings.name().equals(KafkaListenerConfig.DEFAULT_NAME);
+        KafkaListenerId id = new KafkaListenerId(isUnnamed ? "" : settings.name(), open.isEmpty(), isOnly);
+        // The first keeps the label that it had while it was the only one.
+        String label = id.isFirst() ? LABEL : label(settings.name());
+        Refusals refusals = security.refusals(label);
+        KafkaListener started =
+                bind(settings.address().bind(), contexts.apply(refusals), logins.of(settings, id, refusals));
+        Gauge.builder("tidemark.connections", started::connectionCount)
+                .tag("listener", label)
+                .register(runtime.registry());
+        Endpoint advertised = settings.address().advertisedWith(started.port());
+        LOG.info(
+                "listening for Kafka clients on {} ({}), advertised as {}{}",
+                new Endpoint(settings.address().bind().host(), started.port()),
+                settings.protocol(),
+                advertised,
+                isUnnamed ? "" : ", with the name " + settings.name());
+        return new Open(id, advertised, started);
+    }
+
+    private KafkaListener bind(Endpoint address, KafkaContext context, KafkaSecurity logins) throws IOException {
+        if (!open.isEmpty()) {
+            return open.get(0).listener().another(address, context, logins);
+        }
+        KafkaListener first = new KafkaListener(
+                address, context, logins, runtime.threadCounts().network());
+        first.collectIn(runtime.passes());
+        return first;
+    }
+
+    /** What the clients of the first listener connect to; empty if there is none. */
+    Optional<Endpoint> firstAddress() {
+        return open.stream().findFirst().map(Open::advertised);
+    }
+
+    /** The same of each listener that has a name. */
+    Map<String, Endpoint> namedAddresses() {
+        return open.stream()
+                .filter(each -> !each.id().name().isEmpty())
+                .collect(Collectors.toMap(each -> each.id().name(), Open::advertised));
     }
 
     void abort() {
-        if (listener != null) {
-            listener.abort();
-        }
+        open.forEach(each -> each.listener().abort());
     }
 
     void beginStop() {
-        if (listener != null) {
-            listener.beginStop();
-        }
+        open.forEach(each -> each.listener().beginStop());
     }
 
+    /** The listeners share {@code grace}. The first is stopped last, because it has the threads. */
     void stop(Duration grace) {
-        if (listener != null) {
-            listener.stop(grace);
+        beginStop();
+        long deadlineNs = runtime.clock().monotonicNs() + grace.toNanos();
+        for (int i = open.size() - 1; i >= 0; i--) {
+            open.get(i)
+                    .listener()
+                    .stop(Duration.ofNanos(
+                            Math.max(0, deadlineNs - runtime.clock().monotonicNs())));
         }
     }
 }

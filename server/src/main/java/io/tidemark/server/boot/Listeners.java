@@ -208,9 +208,8 @@ final class Listeners {
         return listeners.peerPort();
     }
 
-    /** What Kafka's clients connect to; empty if that listener is off. */
-    Optional<Endpoint> kafkaAddress() {
-        return kafka.advertised();
+    KafkaEndpoint kafka() {
+        return kafka;
     }
 
     /** 0 if there is no HTTP port. */

@@ -3,6 +3,7 @@ package io.tidemark.server.boot;
 import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.KafkaListenerConfig;
 import io.tidemark.core.config.SaslConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.AclPolicy;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -30,12 +32,15 @@ final class SaslUsers {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final CountDownLatch read = new CountDownLatch(1);
-    private final Randomness randomness;
     private final UserStore store;
+    /** One for all listeners, which so share the threads that hash passwords. */
+    private final SaslMechanisms all;
+
     private volatile StoredUsers users = StoredUsers.NONE;
 
     private SaslUsers(BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper) {
-        randomness = runtime.randomness("sasl");
+        Randomness randomness = runtime.randomness("sasl");
+        all = SaslMechanisms.start(() -> users, randomness, Runtime.getRuntime().availableProcessors());
         store = new UserStore(zooKeeper.session(), runtime.loops().open("user-store"), randomness, current -> {
             users = current;
             read.countDown();
@@ -48,7 +53,7 @@ final class SaslUsers {
         SaslUsers watched = new SaslUsers(runtime, zooKeeper);
         UnreadableItems.register(runtime.registry(), "user", watched.store::unreadable);
         watched.store.start();
-        if (config.kafka().listener().isPresent() && config.kafka().protocol().usesSasl()) {
+        if (config.kafka().usesSasl()) {
             if (config.zooKeeper().digestFile().isEmpty()) {
                 LOG.warn(
                         "zookeeper.digest.file is not set: anyone who reaches ZooKeeper can read password hashes and add SASL users");
@@ -70,11 +75,10 @@ final class SaslUsers {
         return new UserApi(store::alter, () -> users.list(), policy);
     }
 
-    List<SaslMechanism> mechanisms(List<String> names, SaslConfig sasl, TokenVerifiers verifiers) throws IOException {
-        SaslMechanisms all = SaslMechanisms.start(
-                () -> users, randomness, Runtime.getRuntime().availableProcessors());
+    List<SaslMechanism> mechanisms(KafkaListenerConfig listener, TokenVerifiers verifiers) throws IOException {
         List<SaslMechanism> offered = new ArrayList<>();
-        for (String name : names) {
+        for (String name : listener.saslMechanisms()) {
+            SaslConfig sasl = Objects.requireNonNull(listener.sasl().get(name));
             SaslMechanism mechanism = name.equals(SaslConfig.OAUTHBEARER)
                     ? SaslMechanisms.ofTokens(verifiers.open(sasl.oauth().orElseThrow()))
                     : all.named(name);

@@ -3,12 +3,13 @@ package io.tidemark.server.boot;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.KafkaListenerConfig;
 import io.tidemark.core.config.OAuthConfig;
+import io.tidemark.core.config.SaslConfig;
 import io.tidemark.core.config.SecurityConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
-import io.tidemark.model.Endpoint;
 import io.tidemark.server.audit.AuditSink;
 import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.broker.BrokerContext;
@@ -24,13 +25,13 @@ import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ final class Security {
     private final SecurityConfig config;
     private final BrokerRuntime runtime;
     private final AuditSink audit;
-    private final Optional<BrokerCredentials> credentials;
+    private final Certificates certificates;
     private final TokenVerifiers verifiers;
     private final Optional<TokenVerifier> clientVerifier;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
@@ -54,13 +55,16 @@ final class Security {
         this.config = broker.security();
         this.runtime = runtime;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
-        this.credentials = readFiles(broker);
+        this.certificates = readFiles(broker);
         this.verifiers = new TokenVerifiers(runtime.scheduler(), runtime.clock(), runtime.registry());
         this.clientVerifier = openVerifier(broker.sasl().oauth());
-        credentials.ifPresent(own -> {
-            own.meter(runtime.registry());
-            runtime.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
-        });
+        certificates.meter(runtime.registry());
+        List<BrokerCredentials> all = certificates.all();
+        if (!all.isEmpty()) {
+            runtime.loops()
+                    .open("tls-reload")
+                    .scheduleEvery(config.reloadInterval(), () -> all.forEach(BrokerCredentials::reload));
+        }
     }
 
     private Optional<TokenVerifier> openVerifier(Optional<OAuthConfig> oauth) throws StartFailure {
@@ -78,33 +82,26 @@ final class Security {
     }
 
     /** Those for ZooKeeper too, whose client would only try in vain. */
-    static Optional<BrokerCredentials> readFiles(BrokerConfig broker) throws StartFailure {
+    static Certificates readFiles(BrokerConfig broker) throws StartFailure {
         SecurityConfig config = broker.security();
         try {
-            if (broker.sasl().oauth().isPresent()) {
-                TokenVerifiers.checkFiles(broker.sasl().oauth().get());
+            List<SaslConfig> sasl = new ArrayList<>(List.of(broker.sasl()));
+            broker.kafka()
+                    .listeners()
+                    .forEach(listener -> sasl.addAll(listener.sasl().values()));
+            for (OAuthConfig oauth : sasl.stream()
+                    .flatMap(each -> each.oauth().stream())
+                    .distinct()
+                    .toList()) {
+                TokenVerifiers.checkFiles(oauth);
             }
             if (config.zooKeeperTls().isPresent()) {
                 Credentials.read(config.zooKeeperTls().get()).checkDates();
             }
-            return config.tls().isPresent()
-                    ? Optional.of(new BrokerCredentials(config.tls().get(), broker.brokerId(), advertised(broker)))
-                    : Optional.empty();
+            return Certificates.read(broker);
         } catch (IOException | CertificateException e) {
             throw new StartFailure(ExitStatus.CONFIGURATION, "cannot use TLS: " + e.getMessage());
         }
-    }
-
-    private static List<Endpoint> advertised(BrokerConfig broker) {
-        return Stream.concat(
-                        Stream.of(broker.clientListener(), broker.peerListener()),
-                        broker
-                                .kafka()
-                                .listener()
-                                .filter(kafka -> broker.kafka().protocol().usesTls())
-                                .stream())
-                .map(listener -> listener.advertisedWith(listener.bind().port()))
-                .toList();
     }
 
     /** Watches the ACLs. Waits until they are read: a refusal is final for a client, so none may come from missing ACLs. */
@@ -133,14 +130,25 @@ final class Security {
 
     /** Empty for plaintext, as are the guards. */
     Optional<Supplier<Credentials>> credentials() {
-        return credentials.map(own -> own);
+        return certificates.broker().map(own -> own);
+    }
+
+    /** Empty for a listener without TLS. */
+    Optional<Supplier<Credentials>> credentials(KafkaListenerConfig listener) {
+        return certificates.of(listener).map(own -> own);
     }
 
     Optional<ListenerGuard> clientGuard() {
-        return credentials.map(own -> config.mutual()
-                ? ListenerGuard.ofClients(
-                        own, config.certificateNames(), this::policy, refusals("clients"), clientVerifier.isPresent())
-                : ListenerGuard.ofAnonymousClients(own, refusals("clients")));
+        return certificates
+                .broker()
+                .map(own -> config.mutual()
+                        ? ListenerGuard.ofClients(
+                                own,
+                                config.certificateNames(),
+                                this::policy,
+                                refusals("clients"),
+                                clientVerifier.isPresent())
+                        : ListenerGuard.ofAnonymousClients(own, refusals("clients")));
     }
 
     /** Empty if the gRPC listener for clients has no issuer of tokens. */
@@ -160,14 +168,14 @@ final class Security {
     }
 
     Optional<ListenerGuard> peerGuard() {
-        return credentials.map(own -> ListenerGuard.ofPeers(own, refusals("peers")));
+        return certificates.broker().map(own -> ListenerGuard.ofPeers(own, refusals("peers")));
     }
 
     AuditSink audit() {
         return audit;
     }
 
-    private Refusals refusals(String listener) {
+    Refusals refusals(String listener) {
         return new Refusals(listener, runtime.registry(), runtime.clock(), Auditor.of(audit, listener));
     }
 }

@@ -179,7 +179,8 @@ public final class BrokerAssembly {
                         storage.directoryIds(),
                         storage.continuedEpoch(),
                         new BrokerCapacity(context.environment().budget().maxReplicas(), false))
-                .withMaxFormat(StorageFormat.LATEST);
+                .withMaxFormat(StorageFormat.LATEST)
+                .withKafkaListeners(advertised.kafkaListeners());
         return advertised.kafka().map(self::withKafka).orElse(self);
     }
 

@@ -20,6 +20,7 @@ import io.tidemark.server.restore.SurveyPeers;
 import io.tidemark.server.txn.TxnPeers;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -99,5 +100,15 @@ public interface Transport {
     }
 
     /** The addresses in the broker's registration. */
-    record Endpoints(Endpoint client, Endpoint peer, Endpoint http, Optional<Endpoint> kafka) {}
+    record Endpoints(
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            Optional<Endpoint> kafka,
+            Map<String, Endpoint> kafkaListeners) {
+        /** Without named Kafka listeners. */
+        public Endpoints(Endpoint client, Endpoint peer, Endpoint http, Optional<Endpoint> kafka) {
+            this(client, peer, http, kafka, Map.of());
+        }
+    }
 }

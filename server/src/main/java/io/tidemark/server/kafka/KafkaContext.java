@@ -6,7 +6,7 @@ import io.tidemark.server.api.RequestMeters;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the connections of a listener share.
+ * What the connections of a listener share. All but {@code disconnects} is the same for a broker's listeners.
  *
  * @param isReady whether the broker has the cluster's metadata; without it, it would report that no topic exists
  * @param storageFailed whether the broker met a storage failure; it sends no response after that

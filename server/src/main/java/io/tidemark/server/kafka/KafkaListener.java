@@ -19,13 +19,14 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port for Kafka's clients, with threads of its own that move the bytes and run the handlers. Thread-safe. */
+/** A port for Kafka's clients. The first of a broker has the threads that move the bytes and run the handlers of all. Thread-safe. */
 public final class KafkaListener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaListener.class);
     private static final long CLOSE_WAIT_MS = 1_000;
 
-    private final NettyLoops acceptor = new NettyLoops("kafka-accept", 1);
+    private final NettyLoops acceptor;
     private final NettyLoops workers;
+    private final boolean ownsLoops;
     private final ChannelGroup clients = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final Channel server;
     private final int port;
@@ -38,7 +39,35 @@ public final class KafkaListener {
      */
     public KafkaListener(Endpoint address, KafkaContext context, KafkaSecurity security, int threads)
             throws IOException {
-        workers = NettyLoops.measured("kafka-io", threads, context.clock());
+        this(
+                address,
+                context,
+                security,
+                new NettyLoops("kafka-accept", 1),
+                NettyLoops.measured("kafka-io", threads, context.clock()),
+                true);
+    }
+
+    /**
+     * Binds another port that uses this one's threads, and must be stopped before it.
+     *
+     * @throws IOException that names the address, if it cannot be bound
+     */
+    public KafkaListener another(Endpoint address, KafkaContext context, KafkaSecurity security) throws IOException {
+        return new KafkaListener(address, context, security, acceptor, workers, false);
+    }
+
+    private KafkaListener(
+            Endpoint address,
+            KafkaContext context,
+            KafkaSecurity security,
+            NettyLoops acceptor,
+            NettyLoops workers,
+            boolean ownsLoops)
+            throws IOException {
+        this.acceptor = acceptor;
+        this.workers = workers;
+        this.ownsLoops = ownsLoops;
         ChannelFuture bound = new ServerBootstrap()
                 .group(acceptor.group(), workers.group())
                 .channel(NettyLoops.listening())
@@ -111,7 +140,9 @@ public final class KafkaListener {
     }
 
     private void closeLoops() {
-        acceptor.close();
-        workers.close();
+        if (ownsLoops) {
+            acceptor.close();
+            workers.close();
+        }
     }
 }

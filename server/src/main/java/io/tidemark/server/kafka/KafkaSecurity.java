@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** How the Kafka listener encrypts, and how it learns who a client is. Thread-safe. */
+/** How a Kafka listener encrypts, and how it learns who a client is. Thread-safe. */
 public final class KafkaSecurity {
     private final Optional<SslContext> tls;
     private final Identifier identifier;
@@ -34,7 +34,20 @@ public final class KafkaSecurity {
 
     /** @param own the broker's certificates; empty for plaintext */
     public static KafkaSecurity anonymous(Optional<Supplier<Credentials>> own) {
-        return new KafkaSecurity(encryption(own), shown -> Login.as(Caller.ANONYMOUS));
+        return anonymous(own, Caller.ANONYMOUS);
+    }
+
+    /** The same, where every client is {@code caller}. */
+    public static KafkaSecurity anonymous(Optional<Supplier<Credentials>> own, Caller caller) {
+        return new KafkaSecurity(encryption(own), shown -> Login.as(caller));
+    }
+
+    /** As {@link #mutualTls}, but a client that presents no certificate is {@code anonymous}. */
+    public static KafkaSecurity optionalCertificate(
+            Supplier<Credentials> own, CertificateJudge judge, Caller anonymous) {
+        return new KafkaSecurity(
+                Optional.of(TlsContext.ofListenerWithoutAlpn(own, ClientAuth.OPTIONAL, judge::identify)),
+                shown -> Login.as(shown.isEmpty() ? anonymous : judge.identify(shown)));
     }
 
     /** A bad certificate fails the handshake, which Kafka's clients report as an authentication error and do not retry. */
@@ -47,8 +60,16 @@ public final class KafkaSecurity {
     /** @param own the broker's certificates; empty for SASL_PLAINTEXT */
     public static KafkaSecurity sasl(
             Optional<Supplier<Credentials>> own, List<SaslMechanism> mechanisms, Function<Principal, Caller> callers) {
+        return anonymous(own).thenSasl(mechanisms, callers);
+    }
+
+    /** Asks for the same certificates, but takes the principal from SASL (KIP-684). */
+    public KafkaSecurity thenSasl(List<SaslMechanism> mechanisms, Function<Principal, Caller> callers) {
         List<SaslMechanism> enabled = List.copyOf(mechanisms);
-        return new KafkaSecurity(encryption(own), shown -> Login.bySasl(enabled, callers));
+        return new KafkaSecurity(tls, shown -> {
+            var unused = identifier.login(shown);
+            return Login.bySasl(enabled, callers);
+        });
     }
 
     private static Optional<SslContext> encryption(Optional<Supplier<Credentials>> own) {

@@ -102,7 +102,7 @@ final class Login {
         int chosen = names.indexOf(request.mechanism());
         if ((caller != null && expiresNs.isEmpty()) || session != null) {
             if (mechanisms.isEmpty()) {
-                slot.warn("the client uses SASL, but kafka.security.protocol is not SASL_SSL or SASL_PLAINTEXT");
+                slot.warn("the client uses SASL, but this listener's protocol is not SASL_SSL or SASL_PLAINTEXT");
             }
             refuse(slot, new SaslHandshakeMessages.Response(KafkaError.ILLEGAL_SASL_STATE, List.of()), "SaslHandshake");
         } else if (chosen < 0) {

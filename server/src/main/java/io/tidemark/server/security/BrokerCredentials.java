@@ -17,26 +17,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This broker's credentials. Files that its peers or clients would refuse never replace those in use. Thread-safe. */
+/** The credentials of this broker, or of one of its Kafka listeners. Files that its peers or clients would refuse never replace those in use. Thread-safe. */
 public final class BrokerCredentials implements Supplier<Credentials> {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerCredentials.class);
 
-    private final Principal self;
-    private final List<Endpoint> advertised;
+    private final String owner;
+    private final Check check;
     private volatile Credentials current;
     private volatile String problem = "";
+
+    /** Throws with the reason if the files must not be used. */
+    @FunctionalInterface
+    interface Check {
+        /** @param inUse null at the start */
+        void verify(Credentials found, @Nullable Credentials inUse) throws IOException;
+    }
 
     /**
      * @param advertised the addresses that clients and peers dial; the certificate must cover their hosts
      * @throws IOException if the files are unusable, or not valid for this broker now
      */
     public BrokerCredentials(TlsFiles files, int brokerId, List<Endpoint> advertised) throws IOException {
-        this.advertised = List.copyOf(advertised);
-        this.self = Principal.ofBroker(brokerId);
-        this.current = verified(Credentials.read(files));
+        this(files, Principal.ofBroker(brokerId).name(), (found, inUse) -> verifyBroker(found, brokerId, advertised));
+    }
+
+    private BrokerCredentials(TlsFiles files, String owner, Check check) throws IOException {
+        this.owner = owner;
+        this.check = check;
+        this.current = Credentials.read(files);
+        check.verify(current, null);
+    }
+
+    /** @throws IOException if the files are unusable, or the certificate is not valid now */
+    public static BrokerCredentials ofListener(TlsFiles files, String name, Endpoint advertised) throws IOException {
+        return new BrokerCredentials(files, "listener " + name, new ListenerCertificate(name, advertised));
     }
 
     @Override
@@ -49,10 +67,11 @@ public final class BrokerCredentials implements Supplier<Credentials> {
         try {
             Credentials found = current.reread();
             if (!found.equals(current)) {
-                current = verified(found);
+                check.verify(found, current);
+                current = found;
                 LOG.info(
                         "reloaded the certificates; the certificate of {} is valid until {}",
-                        self,
+                        owner,
                         expiry(found.chain()));
             }
             problem = "";
@@ -65,16 +84,13 @@ public final class BrokerCredentials implements Supplier<Credentials> {
         }
     }
 
-    /** Shows when the certificates in use expire, and whether the files are ignored. */
-    public void meter(MeterRegistry registry) {
-        meterExpiry(registry, "broker", Credentials::chain);
-        meterExpiry(registry, "ca", Credentials::authorities);
-        Gauge.builder("tidemark.tls.reload.failing", () -> problem.isEmpty() ? 0 : 1)
-                .description("1 while the PEM files cannot be used")
-                .register(registry);
+    /** Shows when the certificates in use expire, under these labels. */
+    public void meterExpiry(MeterRegistry registry, String ofCertificate, Optional<String> ofAuthorities) {
+        gauge(registry, ofCertificate, Credentials::chain);
+        ofAuthorities.ifPresent(label -> gauge(registry, label, Credentials::authorities));
     }
 
-    private void meterExpiry(MeterRegistry registry, String name, Function<Credentials, List<X509Certificate>> part) {
+    private void gauge(MeterRegistry registry, String name, Function<Credentials, List<X509Certificate>> part) {
         Gauge.builder(
                         "tidemark.tls.certificate.expiry.timestamp",
                         () -> expiry(part.apply(current)).getEpochSecond())
@@ -84,15 +100,26 @@ public final class BrokerCredentials implements Supplier<Credentials> {
                 .register(registry);
     }
 
+    /** Shows whether the files of any of these are ignored; nothing without TLS. */
+    public static void meterFailures(MeterRegistry registry, List<BrokerCredentials> all) {
+        if (!all.isEmpty()) {
+            Gauge.builder(
+                            "tidemark.tls.reload.failing",
+                            () -> all.stream().allMatch(each -> each.problem.isEmpty()) ? 0 : 1)
+                    .description("1 while the PEM files cannot be used")
+                    .register(registry);
+        }
+    }
+
     private static Instant expiry(List<X509Certificate> certificates) {
         return Collections.min(certificates.stream()
                 .map(each -> each.getNotAfter().toInstant())
                 .toList());
     }
 
-    private Credentials verified(Credentials found) throws IOException {
+    private static void verifyBroker(Credentials found, int brokerId, List<Endpoint> advertised) throws IOException {
         try {
-            TlsContext.requireBroker(found.authenticate(found.chain()), Optional.of(self));
+            TlsContext.requireBroker(found.authenticate(found.chain()), Optional.of(Principal.ofBroker(brokerId)));
         } catch (CertificateException e) {
             throw new IOException("tls.cert.file: " + e.getMessage(), e);
         }
@@ -105,6 +132,5 @@ public final class BrokerCredentials implements Supplier<Credentials> {
                         e);
             }
         }
-        return found;
     }
 }

@@ -22,6 +22,18 @@ public interface CertificateJudge {
     /** Throws with a reason that is meant for the client. */
     Caller identify(List<X509Certificate> chain) throws CertificateException;
 
+    /** For a CA other than the cluster's: brokers are exempt from ACLs, and only the cluster's CA may name one. */
+    default CertificateJudge withoutBrokers() {
+        return chain -> {
+            Caller caller = identify(chain);
+            if (caller.principal().isBroker()) {
+                throw new CertificateException(
+                        "a certificate of this listener's own CA may not name " + caller.principal());
+            }
+            return caller;
+        };
+    }
+
     /** Accepts each certificate of a trusted CA; ACLs then decide. */
     static CertificateJudge ofClients(
             Supplier<Credentials> own, CertificateNames names, Supplier<AclPolicy> policy, Refusals refusals) {

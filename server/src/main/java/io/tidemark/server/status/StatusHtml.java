@@ -1,5 +1,6 @@
 package io.tidemark.server.status;
 
+import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
 import io.tidemark.server.lag.Lag;
@@ -10,6 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** The status as one page of HTML: no script, nothing that is loaded from elsewhere. */
 public final class StatusHtml {
@@ -117,7 +119,7 @@ public final class StatusHtml {
     private static void brokers(HtmlText page, StatusReport report) {
         page.heading("Brokers");
         List<List<String>> rows = new ArrayList<>();
-        report.downBrokers().forEach(id -> rows.add(List.of(String.valueOf(id), "", "", "", "", "", "down")));
+        report.downBrokers().forEach(id -> rows.add(List.of(String.valueOf(id), "", "", "", "", "", "", "down")));
         for (BrokerRegistration broker : report.brokers().values()) {
             String role = broker.id() == report.told().controllerId() ? "controller" : "";
             String here = broker.id() == report.self().brokerId() ? "this broker" : "";
@@ -127,13 +129,16 @@ public final class StatusHtml {
                     broker.client().toString(),
                     broker.peer().toString(),
                     broker.http().toString(),
+                    ListenersMapper.all(broker.kafka(), broker.kafkaListeners()).entrySet().stream()
+                            .map(listener -> listener.getKey() + "://" + listener.getValue())
+                            .collect(Collectors.joining(" ")),
                     broker.rack(),
                     role.isEmpty() || here.isEmpty() ? role + here : role + ", " + here));
         }
         if (rows.isEmpty()) {
             page.paragraph("None is known yet.");
         } else {
-            page.table(List.of("Id", "Epoch", "Clients", "Peers", "HTTP", "Rack", ""), rows);
+            page.table(List.of("Id", "Epoch", "Clients", "Peers", "HTTP", "Kafka", "Rack", ""), rows);
         }
     }
 

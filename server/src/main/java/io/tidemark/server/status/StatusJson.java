@@ -2,6 +2,7 @@ package io.tidemark.server.status;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
 import io.tidemark.server.lag.Lag;
@@ -76,6 +77,10 @@ public final class StatusJson {
         json.put("peer", broker.peer().toString());
         json.put("http", broker.http().toString());
         json.put("rack", broker.rack());
+        Map<String, Object> kafka = new LinkedHashMap<>();
+        ListenersMapper.all(broker.kafka(), broker.kafkaListeners())
+                .forEach((name, address) -> kafka.put(name, address.toString()));
+        json.put("kafkaListeners", kafka);
         return json;
     }
 

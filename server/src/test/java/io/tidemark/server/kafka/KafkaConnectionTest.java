@@ -664,7 +664,7 @@ final class KafkaConnectionTest {
                 .satisfiesExactly(
                         line -> assertThat(line)
                                 .startsWith("SaslHandshake of the Kafka client test")
-                                .contains("kafka.security.protocol is not SASL_SSL"),
+                                .contains("this listener's protocol is not SASL_SSL"),
                         line -> assertThat(line).endsWith("failed: first?line"),
                         line -> assertThat(line).endsWith("failed: third"));
     }

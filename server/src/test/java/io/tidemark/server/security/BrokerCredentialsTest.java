@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,8 @@ final class BrokerCredentialsTest {
         BrokerCredentials own = new BrokerCredentials(files, 1, LOOPBACK);
         Credentials before = own.get();
         MeterRegistry registry = new SimpleMeterRegistry();
-        own.meter(registry);
+        own.meterExpiry(registry, "broker", Optional.of("ca"));
+        BrokerCredentials.meterFailures(registry, List.of(own));
         Map<String, String> unusable = Map.of(
                 "expired at",
                 expired,
@@ -80,7 +82,8 @@ final class BrokerCredentialsTest {
         BrokerCredentials own = new BrokerCredentials(files, 1, advertised);
         Credentials before = own.get();
         MeterRegistry registry = new SimpleMeterRegistry();
-        own.meter(registry);
+        own.meterExpiry(registry, "broker", Optional.of("ca"));
+        BrokerCredentials.meterFailures(registry, List.of(own));
 
         for (Map.Entry<String, String> each : Map.of("one.example.net", "fd00:0::1", "fd00::1", "ONE.example.net")
                 .entrySet()) {

@@ -2,6 +2,7 @@ package io.tidemark.server.api.mapping;
 
 import io.tidemark.core.config.StoredSettings;
 import io.tidemark.mapping.CapacityMapper;
+import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
@@ -158,6 +159,7 @@ public final class StateMapper {
                 .addAllDirectoryIds(broker.directoryIds())
                 .setContinuesEpoch(broker.continuesEpoch())
                 .setMaxFormat(broker.maxFormat())
+                .putAllKafkaListeners(ListenersMapper.toWire(broker.kafkaListeners()))
                 .build();
     }
 
@@ -174,7 +176,8 @@ public final class StateMapper {
                 wire.getContinuesEpoch(),
                 CapacityMapper.fromWire(wire.getCapacity()),
                 wire.hasKafka() ? Optional.of(fromWire(wire.getKafka())) : Optional.empty(),
-                StorageFormat.orFirst(wire.getMaxFormat()));
+                StorageFormat.orFirst(wire.getMaxFormat()),
+                ListenersMapper.fromWire(wire.getKafkaListenersMap()));
     }
 
     private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {

@@ -1,6 +1,7 @@
 package io.tidemark.server.grpc.data;
 
 import io.tidemark.mapping.CapacityMapper;
+import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
@@ -80,6 +81,7 @@ public final class MetadataMapper {
                 .setId(broker.id())
                 .setClient(StateMapper.toWire(broker.client()))
                 .setRack(broker.rack())
+                .putAllKafkaListeners(ListenersMapper.toWire(broker.kafkaListeners()))
                 .setDrained(drained.contains(broker.id()));
         CapacityMapper.toWire(broker.capacity()).ifPresent(wire::setCapacity);
         broker.kafka().ifPresent(kafka -> wire.setKafka(StateMapper.toWire(kafka)));
