@@ -41,7 +41,10 @@
       ansible.builtin.file:
         path: /etc/tidemark/{{ item }}
         state: absent
-      loop: [zookeeper.digest, tls/admin.pem, "tls/broker-{{ retired_id }}.pem", "tls/quorum/broker-{{ retired_id }}.pem"]
+      loop: >-
+        {{ ['zookeeper.digest', 'tls/admin.pem', 'tls/broker-' ~ retired_id ~ '.pem', 'tls/quorum/broker-' ~ retired_id ~ '.pem']
+           + hostvars[broker].tidemark_kafka_listeners | default([]) | map(attribute='name') | map('lower')
+             | map('regex_replace', '^', 'tls/listener-') | map('regex_replace', '$', '.certificate.pem') | list }}
       delegate_to: "{{ broker }}"
       ignore_unreachable: true
 

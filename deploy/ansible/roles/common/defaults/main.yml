@@ -22,6 +22,9 @@ tidemark_bind_address: 0.0.0.0
 tidemark_kafka_port: 0
 # SASL_SSL for passwords. Empty: client certificates with tidemark_tls, else plaintext.
 tidemark_kafka_protocol: ""
+# Named listeners for Kafka's clients, after that one. Each has a name, a protocol and a port, and may have: bind; host and
+# advertised_port; certificate (with its key) and ca, which are PEM files on this machine; settings. See docs/listeners.md.
+tidemark_kafka_listeners: []
 tidemark_rack: ""
 tidemark_log_dirs: [/var/lib/tidemark/data]
 # Further keys of server.properties; they win over the template's.

@@ -7,6 +7,9 @@
     mode: "0750"
   loop: "{{ tidemark_log_dirs }}"
 
+- name: Install the files of the Kafka listeners
+  ansible.builtin.import_tasks: listener-files.yml
+
 - name: Write the broker configuration
   ansible.builtin.template:
     src: "{{ item.path | basename }}.j2"
