@@ -7,6 +7,8 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SettingsChange;
 import io.tidemark.runtime.EventLoop;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -76,8 +78,9 @@ public final class GroupSettingsStore {
                 (error, message) -> callback.accept(new Outcome(error, message, new TreeMap<>())));
     }
 
-    private static Outcome apply(Request request, Map<String, Map<String, String>> byGroup) {
-        Map<String, String> after = request.change().appliedTo(byGroup.getOrDefault(request.group(), new TreeMap<>()));
+    private static Outcome apply(Request request, SetDraft<String, Map<String, String>> byGroup) {
+        Map<String, String> after =
+                request.change().appliedTo(byGroup.get(request.group()).orElseGet(TreeMap::new));
         Optional<String> objection = request.objection().apply(after);
         if (objection.isPresent()) {
             return new Outcome(ErrorCode.INVALID_CONFIG, objection.get(), new TreeMap<>());
@@ -90,9 +93,16 @@ public final class GroupSettingsStore {
         return new Outcome(ErrorCode.NONE, "", after);
     }
 
-    private void adopt(Map<String, Map<String, String>> byGroup, String problem) {
+    private static Map<String, Map<String, String>> byGroup(
+            Collection<Map.Entry<String, Map<String, String>>> entries) {
+        Map<String, Map<String, String>> byGroup = new TreeMap<>();
+        entries.forEach(entry -> byGroup.put(entry.getKey(), entry.getValue()));
+        return byGroup;
+    }
+
+    private void adopt(List<Map.Entry<String, Map<String, String>>> entries, String problem) {
         if (problem.isEmpty()) {
-            lastRead = new TreeMap<>(byGroup);
+            lastRead = byGroup(entries);
         } else {
             LOG.error("cannot read the settings of groups: {}", problem);
         }
@@ -112,8 +122,9 @@ public final class GroupSettingsStore {
         }
 
         @Override
-        public String encode(Map<String, Map<String, String>> byGroup, String carry, boolean inChunk) {
-            return StoredGroupSettings.encode(byGroup, carry);
+        public String encode(
+                Collection<Map.Entry<String, Map<String, String>>> entries, String carry, boolean inChunk) {
+            return StoredGroupSettings.encode(byGroup(entries), carry);
         }
 
         /** Older brokers would ignore the overrides, so a group's sessions would change with its coordinator. */

@@ -11,6 +11,7 @@ import io.tidemark.model.QuotaEntity;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class QuotaStore {
         set.change(
                 entries -> {
                     List<ClientQuota> before = new ArrayList<>();
-                    changes.forEach(change -> before.add(StoredQuota.apply(change, entries)));
+                    changes.forEach(change -> before.add(apply(change, entries)));
                     return before;
                 },
                 validateOnly,
@@ -73,10 +74,22 @@ public final class QuotaStore {
                 (error, message) -> callback.accept(new Outcome(error, message, List.of())));
     }
 
-    private void adopt(Map<String, StoredQuota> entries, String problem) {
+    /** Returns what the entity had before. */
+    private static ClientQuota apply(QuotaChange change, SetDraft<String, StoredQuota> entries) {
+        String key = change.entity().toString();
+        Optional<StoredQuota> old = entries.get(key);
+        StoredQuota.apply(change, old).ifPresentOrElse(entry -> entries.put(key, entry), () -> entries.remove(key));
+        return old.map(StoredQuota::quota).orElse(new ClientQuota(change.entity(), Map.of()));
+    }
+
+    private static List<StoredQuota> values(Collection<Map.Entry<String, StoredQuota>> entries) {
+        return entries.stream().map(Map.Entry::getValue).toList();
+    }
+
+    private void adopt(List<Map.Entry<String, StoredQuota>> entries, String problem) {
         List<ClientQuota> quotas = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
-        for (StoredQuota entry : entries.values()) {
+        for (StoredQuota entry : values(entries)) {
             ClientQuota quota = entry.quota();
             if (quota != null && !quota.values().isEmpty()) {
                 quotas.add(quota);
@@ -112,8 +125,8 @@ public final class QuotaStore {
         }
 
         @Override
-        public String encode(Map<String, StoredQuota> entries, String carry, boolean inChunk) {
-            return StoredQuota.encode(entries.values(), carry);
+        public String encode(Collection<Map.Entry<String, StoredQuota>> entries, String carry, boolean inChunk) {
+            return StoredQuota.encode(values(entries), carry);
         }
 
         /** Releases below that format do not read quotas at all. */

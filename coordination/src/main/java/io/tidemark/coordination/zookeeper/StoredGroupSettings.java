@@ -20,7 +20,8 @@ public final class StoredGroupSettings {
     public static String encode(Map<String, Map<String, String>> byGroup, String carry) {
         GroupSettingsNode.Builder node = GroupSettingsNode.newBuilder().setVersion(ZkMessages.VERSION);
         byGroup.forEach((id, overrides) -> node.putGroups(
-                id, GroupSettingsNode.Group.newBuilder().putAllConfigs(overrides).build()));
+                id,
+                GroupSettingsNode.Group.newBuilder().putAllConfigs(overrides).build()));
         return ZkJson.print(node.build(), carry);
     }
 }

@@ -16,6 +16,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,27 +75,23 @@ public record StoredQuota(String json, @Nullable ClientQuota quota, boolean isUn
         return node.toString();
     }
 
-    /** Changes entries that are keyed as {@link #decode} does, and returns what the entity had before. */
-    public static ClientQuota apply(QuotaChange change, Map<String, StoredQuota> entries) {
+    /** The entry after the change; empty if it has no value left. */
+    public static Optional<StoredQuota> apply(QuotaChange change, Optional<StoredQuota> old) {
         QuotaEntity entity = change.entity();
-        StoredQuota old = entries.get(entity.toString());
-        JsonObject values = old == null
-                ? new JsonObject()
-                : JsonParser.parseString(old.json).getAsJsonObject().getAsJsonObject(VALUES);
-        ClientQuota before = usable(entity, values);
+        JsonObject values = old.map(entry ->
+                        JsonParser.parseString(entry.json).getAsJsonObject().getAsJsonObject(VALUES))
+                .orElseGet(JsonObject::new);
         change.remove().forEach(key -> values.remove(key.key()));
         change.set().forEach((key, value) -> values.addProperty(key.key(), value));
         if (values.isEmpty()) {
-            entries.remove(entity.toString());
-        } else {
-            JsonObject fields = new JsonObject();
-            add(fields, USER, entity.user());
-            add(fields, CLIENT_ID, entity.clientId());
-            add(fields, IP, entity.ip());
-            fields.add(VALUES, values);
-            entries.put(entity.toString(), of(fields));
+            return Optional.empty();
         }
-        return before;
+        JsonObject fields = new JsonObject();
+        add(fields, USER, entity.user());
+        add(fields, CLIENT_ID, entity.clientId());
+        add(fields, IP, entity.ip());
+        fields.add(VALUES, values);
+        return Optional.of(of(fields));
     }
 
     private static void add(JsonObject fields, String name, Part part) {

@@ -28,8 +28,7 @@ public final class SettingsApi {
         void alter(GroupSettingsStore.Request request, Consumer<GroupSettingsStore.Outcome> callback);
     }
 
-    public SettingsApi(
-            int brokerId, Store store, GroupOverrides groups, LogLevels levels) {
+    public SettingsApi(int brokerId, Store store, GroupOverrides groups, LogLevels levels) {
         this.brokerId = brokerId;
         this.store = store;
         this.groups = groups;

@@ -46,7 +46,9 @@ public final class Routes {
                 Route.of(
                         ApiVersionsMessages.API,
                         (request, exchange) -> self.respond(
-                                request, exchange, Features.response(advertised, exchange.version(), hasTransactions.getAsBoolean()))));
+                                request,
+                                exchange,
+                                Features.response(advertised, exchange.version(), hasTransactions.getAsBoolean()))));
     }
 
     /** What ApiVersions lists, by key. */

@@ -95,11 +95,7 @@ final class AuthorizationTest {
                     new StrayCalls(spy(Supplier.class), spy(Consumer.class), spy(Executor.class)),
                     new PartitionChanges(() -> ClusterView.EMPTY, new TopicDefaults(1, 1, 1, false)),
                     new ManualScheduler(new ManualClock())),
-            new SettingsApi(
-                    1,
-                    spy(SettingsApi.Store.class),
-                    new GroupOverrides(1, Map.of()),
-                    spy(LogLevels.class)),
+            new SettingsApi(1, spy(SettingsApi.Store.class), new GroupOverrides(1, Map.of()), spy(LogLevels.class)),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
             new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),
             new QuotaApi(spy(QuotaApi.Store.class), spy(Supplier.class)),
