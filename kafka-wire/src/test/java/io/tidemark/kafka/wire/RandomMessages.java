@@ -109,6 +109,7 @@ final class RandomMessages {
             case "INT16" -> (short) random.nextInt();
             case "INT32" -> random.nextInt();
             case "INT64" -> random.nextLong();
+            case "FLOAT64" -> random.nextDouble();
             case "STRING" -> string();
             case "UUID" -> new Uuid(random.nextLong(), random.nextLong());
             case "BYTES" -> ByteBuffer.wrap(bytes());
