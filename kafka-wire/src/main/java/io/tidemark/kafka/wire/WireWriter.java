@@ -74,7 +74,7 @@ public final class WireWriter {
     }
 
     /** Writes the response's {@code throttle_time_ms}. */
-    public WireWriter noThrottle() {
+    public WireWriter throttleTime() {
         return int32(throttleTimeMs);
     }
 

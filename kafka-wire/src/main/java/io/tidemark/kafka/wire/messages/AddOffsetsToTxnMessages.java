@@ -23,7 +23,7 @@ public final class AddOffsetsToTxnMessages {
     /** Whether the group was added. */
     public record Response(KafkaError errorCode) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode);
+            out.throttleTime().error(errorCode);
         }
     }
 }

@@ -35,7 +35,7 @@ public final class AddPartitionsToTxnMessages {
     /** A result for each partition of the request. */
     public record Response(List<TopicResult> resultsByTopicV3AndBelow) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(resultsByTopicV3AndBelow, TopicResult::write);
+            out.throttleTime().structs(resultsByTopicV3AndBelow, TopicResult::write);
         }
     }
 

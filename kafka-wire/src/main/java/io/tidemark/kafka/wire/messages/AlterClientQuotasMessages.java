@@ -50,7 +50,7 @@ public final class AlterClientQuotasMessages {
     /** One result for each entity. */
     public record Response(List<Result> entries) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(entries, Result::write);
+            out.throttleTime().structs(entries, Result::write);
         }
     }
 

@@ -44,7 +44,7 @@ public final class AlterConfigsMessages {
     /** The results by resource. */
     public record Response(List<ResourceResult> responses) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(responses, ResourceResult::write);
+            out.throttleTime().structs(responses, ResourceResult::write);
         }
     }
 

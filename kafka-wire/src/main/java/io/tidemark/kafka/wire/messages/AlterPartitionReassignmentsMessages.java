@@ -43,7 +43,7 @@ public final class AlterPartitionReassignmentsMessages {
             @Nullable String errorMessage,
             List<TopicResult> responses) {
         private void write(WireWriter out) {
-            out.noThrottle();
+            out.throttleTime();
             if (out.since(1)) {
                 out.bool(allowReplicationFactorChange);
             }

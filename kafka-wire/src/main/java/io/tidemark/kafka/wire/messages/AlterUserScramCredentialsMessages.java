@@ -40,7 +40,7 @@ public final class AlterUserScramCredentialsMessages {
     /** One result for each user. */
     public record Response(List<UserResult> results) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(results, UserResult::write);
+            out.throttleTime().structs(results, UserResult::write);
         }
     }
 

@@ -46,7 +46,7 @@ public final class ApiVersionsMessages {
         private void write(WireWriter out) {
             out.error(errorCode).structs(apiKeys, ApiVersion::write);
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             if (out.since(3) && finalizedFeaturesEpoch != -1) {
                 out.tag(0, tag -> tag.structs(supportedFeatures, SupportedFeature::write));

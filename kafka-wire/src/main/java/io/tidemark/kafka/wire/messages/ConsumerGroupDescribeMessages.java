@@ -26,7 +26,7 @@ public final class ConsumerGroupDescribeMessages {
     /** One result for each group of the request. */
     public record Response(List<Group> groups) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(groups, Group::write);
+            out.throttleTime().structs(groups, Group::write);
         }
     }
 

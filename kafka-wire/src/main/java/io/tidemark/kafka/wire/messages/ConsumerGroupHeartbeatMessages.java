@@ -66,7 +66,7 @@ public final class ConsumerGroupHeartbeatMessages {
             int heartbeatIntervalMs,
             @Nullable Assignment assignment) {
         private void write(WireWriter out) {
-            out.noThrottle()
+            out.throttleTime()
                     .error(errorCode)
                     .nullableString(errorMessage)
                     .nullableString(memberId)

@@ -39,7 +39,7 @@ public final class CreateAclsMessages {
     /** One result for each creation, in order. */
     public record Response(List<CreationResult> results) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(results, CreationResult::write);
+            out.throttleTime().structs(results, CreationResult::write);
         }
     }
 

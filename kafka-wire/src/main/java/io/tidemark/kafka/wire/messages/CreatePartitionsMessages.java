@@ -39,7 +39,7 @@ public final class CreatePartitionsMessages {
     /** The results by topic. */
     public record Response(List<TopicResult> results) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(results, TopicResult::write);
+            out.throttleTime().structs(results, TopicResult::write);
         }
     }
 

@@ -49,7 +49,7 @@ public final class CreateTopicsMessages {
     /** The results by topic. */
     public record Response(List<TopicResult> topics) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(topics, TopicResult::write);
+            out.throttleTime().structs(topics, TopicResult::write);
         }
     }
 

@@ -46,7 +46,7 @@ public final class DeleteAclsMessages {
     /** One result for each filter, in order. */
     public record Response(List<FilterResult> filterResults) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(filterResults, FilterResult::write);
+            out.throttleTime().structs(filterResults, FilterResult::write);
         }
     }
 

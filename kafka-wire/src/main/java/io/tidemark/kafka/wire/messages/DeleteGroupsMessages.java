@@ -24,7 +24,7 @@ public final class DeleteGroupsMessages {
     /** One result for each group of the request. */
     public record Response(List<Result> results) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(results, Result::write);
+            out.throttleTime().structs(results, Result::write);
         }
     }
 

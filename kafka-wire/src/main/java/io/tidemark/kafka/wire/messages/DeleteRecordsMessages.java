@@ -38,7 +38,7 @@ public final class DeleteRecordsMessages {
     /** The results by topic. */
     public record Response(List<TopicResult> topics) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(topics, TopicResult::write);
+            out.throttleTime().structs(topics, TopicResult::write);
         }
     }
 

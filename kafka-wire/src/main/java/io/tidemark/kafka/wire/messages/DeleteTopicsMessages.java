@@ -37,7 +37,7 @@ public final class DeleteTopicsMessages {
     /** The results by topic. */
     public record Response(List<TopicResult> responses) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(responses, TopicResult::write);
+            out.throttleTime().structs(responses, TopicResult::write);
         }
     }
 

@@ -39,7 +39,7 @@ public final class DescribeAclsMessages {
     /** The ACLs by resource. */
     public record Response(KafkaError errorCode, @Nullable String errorMessage, List<Resource> resources) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).nullableString(errorMessage).structs(resources, Resource::write);
+            out.throttleTime().error(errorCode).nullableString(errorMessage).structs(resources, Resource::write);
         }
     }
 

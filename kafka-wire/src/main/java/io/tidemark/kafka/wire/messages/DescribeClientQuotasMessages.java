@@ -36,7 +36,7 @@ public final class DescribeClientQuotasMessages {
             @Nullable String errorMessage,
             @Nullable List<Entry> entries) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).nullableString(errorMessage).nullableStructs(entries, Entry::write);
+            out.throttleTime().error(errorCode).nullableString(errorMessage).nullableStructs(entries, Entry::write);
         }
     }
 

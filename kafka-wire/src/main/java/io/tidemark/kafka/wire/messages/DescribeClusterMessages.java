@@ -32,7 +32,7 @@ public final class DescribeClusterMessages {
             List<Broker> brokers,
             int clusterAuthorizedOperations) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).nullableString(errorMessage);
+            out.throttleTime().error(errorCode).nullableString(errorMessage);
             if (out.since(1)) {
                 out.int8(endpointType);
             }

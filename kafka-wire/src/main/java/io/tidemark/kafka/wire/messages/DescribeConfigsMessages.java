@@ -33,7 +33,7 @@ public final class DescribeConfigsMessages {
     /** The results by resource. */
     public record Response(List<ResourceResult> results) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(results, ResourceResult::write);
+            out.throttleTime().structs(results, ResourceResult::write);
         }
     }
 

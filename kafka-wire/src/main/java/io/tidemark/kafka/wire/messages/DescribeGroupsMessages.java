@@ -26,7 +26,7 @@ public final class DescribeGroupsMessages {
     public record Response(List<Group> groups) {
         private void write(WireWriter out) {
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.structs(groups, Group::write);
         }

@@ -32,7 +32,7 @@ public final class DescribeLogDirsMessages {
     /** The results by directory. */
     public record Response(KafkaError errorCode, List<LogDirResult> results) {
         private void write(WireWriter out) {
-            out.noThrottle();
+            out.throttleTime();
             if (out.since(3)) {
                 out.error(errorCode);
             }

@@ -48,7 +48,7 @@ public final class DescribeTopicPartitionsMessages {
     public record Response(
             List<TopicResult> topics, @Nullable Cursor nextCursor) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(topics, TopicResult::write).nullableStruct(nextCursor, Cursor::write);
+            out.throttleTime().structs(topics, TopicResult::write).nullableStruct(nextCursor, Cursor::write);
         }
     }
 

@@ -24,7 +24,7 @@ public final class DescribeTransactionsMessages {
     /** A result for each id. */
     public record Response(List<Transaction> transactionStates) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(transactionStates, Transaction::write);
+            out.throttleTime().structs(transactionStates, Transaction::write);
         }
     }
 

@@ -32,7 +32,7 @@ public final class DescribeUserScramCredentialsMessages {
     /** The results by user. */
     public record Response(KafkaError errorCode, @Nullable String errorMessage, List<UserResult> results) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).nullableString(errorMessage).structs(results, UserResult::write);
+            out.throttleTime().error(errorCode).nullableString(errorMessage).structs(results, UserResult::write);
         }
     }
 

@@ -32,7 +32,7 @@ public final class ElectLeadersMessages {
     /** The results by topic. */
     public record Response(KafkaError errorCode, List<TopicResult> replicaElectionResults) {
         private void write(WireWriter out) {
-            out.noThrottle();
+            out.throttleTime();
             if (out.since(1)) {
                 out.error(errorCode);
             }

@@ -22,7 +22,7 @@ public final class EndTxnMessages {
     /** The id and epoch for the next transaction. */
     public record Response(KafkaError errorCode, long producerId, int producerEpoch) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode);
+            out.throttleTime().error(errorCode);
             if (out.since(5)) {
                 out.int64(producerId).int16(producerEpoch);
             }

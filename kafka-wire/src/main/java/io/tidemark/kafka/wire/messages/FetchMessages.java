@@ -86,7 +86,7 @@ public final class FetchMessages {
     public record Response(
             KafkaError errorCode, int sessionId, List<TopicResult> responses, List<NodeEndpoint> nodeEndpoints) {
         private void write(WireWriter out) {
-            out.noThrottle();
+            out.throttleTime();
             if (out.since(7)) {
                 out.error(errorCode).int32(sessionId);
             }

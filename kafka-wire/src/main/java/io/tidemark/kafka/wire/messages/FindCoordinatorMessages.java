@@ -30,7 +30,7 @@ public final class FindCoordinatorMessages {
     public record Response(List<Coordinator> coordinators) {
         private void write(WireWriter out) {
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             if (out.since(4)) {
                 out.structs(coordinators, Coordinator::write);

@@ -29,7 +29,7 @@ public final class HeartbeatMessages {
     public record Response(KafkaError errorCode) {
         private void write(WireWriter out) {
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.error(errorCode);
         }

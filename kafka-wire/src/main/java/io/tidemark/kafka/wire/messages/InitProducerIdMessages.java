@@ -26,7 +26,7 @@ public final class InitProducerIdMessages {
     /** The id and epoch to use. */
     public record Response(KafkaError errorCode, long producerId, int producerEpoch) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).int64(producerId).int16(producerEpoch);
+            out.throttleTime().error(errorCode).int64(producerId).int16(producerEpoch);
         }
     }
 }

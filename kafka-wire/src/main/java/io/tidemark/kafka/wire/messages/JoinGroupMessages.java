@@ -60,7 +60,7 @@ public final class JoinGroupMessages {
             List<Member> members) {
         private void write(WireWriter out) {
             if (out.since(2)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.error(errorCode).int32(generationId);
             if (out.since(7)) {

@@ -37,7 +37,7 @@ public final class LeaveGroupMessages {
     public record Response(KafkaError errorCode, List<MemberResult> members) {
         private void write(WireWriter out) {
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             if (out.since(3)) {
                 out.error(errorCode).structs(members, MemberResult::write);

@@ -24,7 +24,7 @@ public final class ListConfigResourcesMessages {
     /** The resources of those types. */
     public record Response(KafkaError errorCode, List<Resource> configResources) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).structs(configResources, Resource::write);
+            out.throttleTime().error(errorCode).structs(configResources, Resource::write);
         }
     }
 

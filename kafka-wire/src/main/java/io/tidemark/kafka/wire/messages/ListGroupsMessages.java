@@ -27,7 +27,7 @@ public final class ListGroupsMessages {
     public record Response(KafkaError errorCode, List<Group> groups) {
         private void write(WireWriter out) {
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.error(errorCode).structs(groups, Group::write);
         }

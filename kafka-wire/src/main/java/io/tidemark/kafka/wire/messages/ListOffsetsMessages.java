@@ -39,7 +39,7 @@ public final class ListOffsetsMessages {
     public record Response(List<TopicResult> topics) {
         private void write(WireWriter out) {
             if (out.since(2)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.structs(topics, TopicResult::write);
         }

@@ -32,7 +32,7 @@ public final class ListPartitionReassignmentsMessages {
     /** The reassignments by topic. */
     public record Response(KafkaError errorCode, @Nullable String errorMessage, List<TopicResult> topics) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).nullableString(errorMessage).structs(topics, TopicResult::write);
+            out.throttleTime().error(errorCode).nullableString(errorMessage).structs(topics, TopicResult::write);
         }
     }
 

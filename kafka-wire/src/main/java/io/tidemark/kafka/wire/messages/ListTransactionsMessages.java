@@ -34,7 +34,7 @@ public final class ListTransactionsMessages {
     public record Response(
             KafkaError errorCode, List<String> unknownStateFilters, List<Transaction> transactionStates) {
         private void write(WireWriter out) {
-            out.noThrottle()
+            out.throttleTime()
                     .error(errorCode)
                     .strings(unknownStateFilters)
                     .structs(transactionStates, Transaction::write);

@@ -49,7 +49,7 @@ public final class MetadataMessages {
             KafkaError errorCode) {
         private void write(WireWriter out) {
             if (out.since(3)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.structs(brokers, Broker::write);
             if (out.since(2)) {

@@ -66,7 +66,7 @@ public final class OffsetCommitMessages {
     public record Response(List<TopicResult> topics) {
         private void write(WireWriter out) {
             if (out.since(3)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.structs(topics, (topic, fields) -> topic.write(fields, FIRST_VERSION_WITH_IDS));
         }

@@ -38,7 +38,7 @@ public final class OffsetDeleteMessages {
     /** An error of the group, or a result for each partition of the request. */
     public record Response(KafkaError errorCode, List<TopicResult> topics) {
         private void write(WireWriter out) {
-            out.error(errorCode).noThrottle().structs(topics, TopicResult::write);
+            out.error(errorCode).throttleTime().structs(topics, TopicResult::write);
         }
     }
 

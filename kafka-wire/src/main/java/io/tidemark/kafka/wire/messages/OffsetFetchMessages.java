@@ -59,7 +59,7 @@ public final class OffsetFetchMessages {
     public record Response(List<GroupResult> groups) {
         private void write(WireWriter out) {
             if (out.since(3)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             if (out.since(8)) {
                 out.structs(groups, GroupResult::write);

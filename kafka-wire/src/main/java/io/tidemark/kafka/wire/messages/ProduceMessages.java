@@ -50,7 +50,7 @@ public final class ProduceMessages {
     /** The results, and the addresses of the leaders that they name. */
     public record Response(List<TopicResult> responses, List<NodeEndpoint> nodeEndpoints) {
         private void write(WireWriter out) {
-            out.structs(responses, TopicResult::write).noThrottle();
+            out.structs(responses, TopicResult::write).throttleTime();
             if (out.since(10) && !nodeEndpoints.isEmpty()) {
                 out.tag(0, tag -> tag.structs(nodeEndpoints, NodeEndpoint::write));
             }

@@ -53,7 +53,7 @@ public final class SyncGroupMessages {
             byte[] assignment) {
         private void write(WireWriter out) {
             if (out.since(1)) {
-                out.noThrottle();
+                out.throttleTime();
             }
             out.error(errorCode);
             if (out.since(5)) {

@@ -54,7 +54,7 @@ public final class TxnOffsetCommitMessages {
     /** A result for each partition of the request. */
     public record Response(List<OffsetCommitMessages.TopicResult> topics) {
         private void write(WireWriter out) {
-            out.noThrottle().structs(topics, (topic, fields) -> topic.write(fields, FIRST_VERSION_WITH_IDS));
+            out.throttleTime().structs(topics, (topic, fields) -> topic.write(fields, FIRST_VERSION_WITH_IDS));
         }
     }
 }
