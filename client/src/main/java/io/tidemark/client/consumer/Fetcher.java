@@ -55,6 +55,9 @@ final class Fetcher {
     private final SortedMap<TopicPartition, Trouble> troubles = new TreeMap<>();
     private final SortedMap<TopicPartition, Pause> pauses = new TreeMap<>();
     private final SortedMap<Integer, Deque<TopicPartition>> suspects = new TreeMap<>();
+    /** Until when each broker holds back this reader's next fetch. That time does not count towards a timeout. */
+    private final SortedMap<Integer, Long> throttledUntilNs = new TreeMap<>();
+
     private final PreferredReplicas followers = new PreferredReplicas();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     private Cancellable refreshes = () -> {};
@@ -242,7 +245,9 @@ final class Fetcher {
         long id = ++lastId;
         Cancellable timeout = cluster.loop()
                 .schedule(
-                        settings.maxWait().plus(settings.request()),
+                        settings.maxWait()
+                                .plus(settings.request())
+                                .plusNanos(Math.max(0, throttledUntilNs.getOrDefault(leader, nowNs) - nowNs)),
                         () -> onReply(leader, id, positions, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response")));
         open.put(leader, new Open(id, timeout, limits.answerMaxBytes()));
         lane(leader, connection)
@@ -291,6 +296,11 @@ final class Fetcher {
             long id,
             SortedMap<TopicPartition, FetchBuffer.Position> positions,
             Reply<List<Wire.FetchResult>> reply) {
+        List<Wire.FetchResult> results = reply.orNull();
+        if (results != null && !results.isEmpty() && results.get(0).throttleMs() > 0) {
+            Duration throttle = Duration.ofMillis(results.get(0).throttleMs());
+            throttledUntilNs.put(leader, cluster.clock().monotonicNs() + throttle.toNanos());
+        }
         Open current = open.get(leader);
         if (closed || current == null || current.id() != id) {
             return;
@@ -302,7 +312,7 @@ final class Fetcher {
         try {
             troubled = reply instanceof Reply.Failure<List<Wire.FetchResult>> failure
                     ? refused(leader, positions, failure)
-                    : take(leader, positions, reply.orNull());
+                    : take(leader, positions, results);
         } finally {
             taking = false;
         }

@@ -118,6 +118,7 @@ public final class Wire {
      * @param divergingEnd the offset to which the log was truncated, if that is below what the client has read;
      *     otherwise null
      * @param preferredReplica the follower to fetch from instead, or -1
+     * @param throttleMs of the whole response: for how long the broker holds back the next fetch
      */
     public record FetchResult(
             TopicPartition partition,
@@ -130,8 +131,9 @@ public final class Wire {
             int leader,
             int leaderEpoch,
             long lastStableOffset,
-            int preferredReplica) {
-        /** Without a preferred replica. */
+            int preferredReplica,
+            int throttleMs) {
+        /** Without a preferred replica, and not throttled. */
         public FetchResult(
                 TopicPartition partition,
                 ErrorCode error,
@@ -154,7 +156,8 @@ public final class Wire {
                     leader,
                     leaderEpoch,
                     lastStableOffset,
-                    -1);
+                    -1,
+                    0);
         }
 
         /** Of a partition without an open transaction. */

@@ -97,12 +97,15 @@ final class WireMapper {
 
     static List<Wire.FetchResult> fetched(Received<FetchResponse> response) {
         return IntStream.range(0, response.message().getResultsCount())
-                .mapToObj(i -> fetched(response.message().getResults(i), response.batches(i)))
+                .mapToObj(i -> fetched(
+                        response.message().getResults(i),
+                        response.batches(i),
+                        response.message().getThrottleMs()))
                 .toList();
     }
 
     /** The buffer stays writable, because the JDK copies a read-only heap buffer to compute its CRC. Records are read-only views. */
-    private static Wire.FetchResult fetched(FetchPartitionResult result, ByteBuffer batches) {
+    private static Wire.FetchResult fetched(FetchPartitionResult result, ByteBuffer batches, int throttleMs) {
         LeaderHint leader = result.hasLeader() ? result.getLeader() : null;
         return new Wire.FetchResult(
                 new io.tidemark.model.TopicPartition(result.getTopic(), result.getPartition()),
@@ -115,7 +118,8 @@ final class WireMapper {
                 leaderId(leader),
                 leaderEpoch(leader),
                 result.hasLastStableOffset() ? result.getLastStableOffset() : result.getHighWatermark(),
-                result.hasPreferredReplica() ? result.getPreferredReplica() : -1);
+                result.hasPreferredReplica() ? result.getPreferredReplica() : -1,
+                throttleMs);
     }
 
     static ListOffsetsRequest offsets(List<Wire.OffsetQuery> queries) {

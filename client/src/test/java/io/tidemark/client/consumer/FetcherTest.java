@@ -480,7 +480,21 @@ final class FetcherTest {
 
     private static Wire.FetchResult redirect(int follower) {
         return new Wire.FetchResult(
-                FIRST, ErrorCode.NONE, "", 90, 40, ByteBuffer.allocate(0), null, -1, -1, 90, follower);
+                FIRST, ErrorCode.NONE, "", 90, 40, ByteBuffer.allocate(0), null, -1, -1, 90, follower, 0);
+    }
+
+    @Test
+    void shouldNotCountABrokersThrottleTowardsTheTimeout() {
+        answer(
+                only(),
+                new Wire.FetchResult(
+                        FIRST, ErrorCode.NONE, "", 90, 40, ByteBuffer.allocate(0), null, -1, -1, 90, -1, 10_000));
+        Fetched held = only();
+
+        loop.advance(Duration.ofSeconds(15));
+        answer(held, data(FIRST, 50));
+
+        assertThat(only().call().parts().get(0).fetchOffset()).isEqualTo(51);
     }
 
     /** What a consumer does with its lock, on one thread. */

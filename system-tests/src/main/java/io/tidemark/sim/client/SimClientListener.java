@@ -172,7 +172,8 @@ final class SimClientListener {
                 result.leader(),
                 result.leaderEpoch(),
                 result.lastStableOffset(),
-                result.preferredReplica());
+                result.preferredReplica(),
+                0);
     }
 
     private static @Nullable TopicId topicId(String field) {
