@@ -19,6 +19,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.AclApi;
 import io.tidemark.server.kafka.common.AdminErrors;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -173,7 +174,7 @@ final class AclRequests {
                     if (altered.error() != ErrorCode.NONE) {
                         throw new Refusal(AdminErrors.ofCluster(altered.error()), altered.message());
                     }
-                    return Set.copyOf(altered.effect().delete());
+                    return new HashSet<>(altered.effect().delete());
                 });
     }
 

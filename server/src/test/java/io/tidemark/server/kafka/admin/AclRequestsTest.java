@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,7 @@ final class AclRequestsTest {
     }
 
     @Test
+    @Timeout(60)
     void shouldCreateListAndDeleteAsManyAclsAsAClusterHoldsEachByItsOwnFilter() {
         List<Creation> bindings = IntStream.range(0, AclChange.MAX_ACLS)
                 .mapToObj(i -> new Creation(2, "t" + i % 200, 3, "User:u" + i / 200, "*", 3, 3))

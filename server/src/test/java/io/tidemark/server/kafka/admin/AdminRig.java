@@ -41,6 +41,7 @@ import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.settings.LogLevels;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -127,7 +128,7 @@ final class AdminRig {
         }
         sent.add(change);
         AclChange effect = change.effectOn(acls);
-        acls.removeAll(effect.delete());
+        acls.removeAll(new HashSet<>(effect.delete()));
         acls.addAll(effect.create());
         done.accept(new AclStore.Outcome.Done(effect));
     }
