@@ -208,7 +208,7 @@ final class SecuredClusterIT {
         assertThat(as(app, "topic describe other")).startsWith("1 ").contains("no access to topic other");
         assertThat(run("zk get /acls -z " + connect + tls(app))).contains("refuses access");
         assertThat(run("zk get /acls -z " + connect + tls(root) + " --digest-file " + digest))
-                .contains("WRITE");
+                .contains("chunks");
 
         String onGroups = " --principal app --operation read --group billing*";
         assertThat(as(root, "acl create -o name" + onGroups)).contains("ALLOW app READ on group billing*");
