@@ -158,10 +158,9 @@ final class FileTranslation {
             if (texts.putIfAbsent(key, "true") == null) {
                 origins.put(key, name);
             }
-            if (!texts.containsKey(SecurityKeys.MAPPING_RULES.name())) {
-                warnings.accept(
-                        "the principal of a certificate is its common name; for its whole subject, as in Kafka, set "
-                                + SecurityKeys.MAPPING_RULES.name() + "=DEFAULT");
+            // The ACLs that come with such a file name whole subjects.
+            if (texts.putIfAbsent(SecurityKeys.MAPPING_RULES.name(), "DEFAULT") == null) {
+                origins.put(SecurityKeys.MAPPING_RULES.name(), name);
             }
         }
     }

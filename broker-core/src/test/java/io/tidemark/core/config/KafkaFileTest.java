@@ -76,7 +76,7 @@ final class KafkaFileTest {
         SecurityConfig config = valid(
                         "listeners=SSL://h:1 tls.cert.file=c tls.ca.file=a zookeeper.digest.file=d"
                                 + " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-                                + " acl.super.users=admin,root allow.everyone.if.no.acl.found=True ssl.principal.mapping.rules=DEFAULT")
+                                + " acl.super.users=admin,root allow.everyone.if.no.acl.found=True")
                 .security();
 
         assertThat(config.aclsEnforced()).isTrue();
