@@ -73,10 +73,9 @@ final class KafkaFileTest {
     @Test
     void shouldTakeTheKeysOfKafkasAuthorizer() {
         file.put("super.users", "User:CN=Ann Lee,O=Shop; User:admin;Group:ops;");
-        SecurityConfig config = valid(
-                        "listeners=SSL://h:1 tls.cert.file=c tls.ca.file=a zookeeper.digest.file=d"
-                                + " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-                                + " acl.super.users=admin,root allow.everyone.if.no.acl.found=True")
+        SecurityConfig config = valid("listeners=SSL://h:1 tls.cert.file=c tls.ca.file=a zookeeper.digest.file=d"
+                        + " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+                        + " acl.super.users=admin,root allow.everyone.if.no.acl.found=True")
                 .security();
 
         assertThat(config.aclsEnforced()).isTrue();

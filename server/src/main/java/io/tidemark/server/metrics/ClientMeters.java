@@ -6,21 +6,23 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.tidemark.model.ClientUsage;
 import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.quota.ClientName;
 import io.tidemark.server.quota.Throttling;
 import io.tidemark.text.internal.Escapes;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 
-/** Who uses this broker most, and who is throttled. Clients choose their ids, so each metric has series for the largest values only. */
+/** Who uses this broker most, and who is throttled. Clients choose their ids, so each metric has series for the largest values and one for the rest. */
 public final class ClientMeters {
     static final int MAX_SERIES = 100;
     static final Duration REFRESH = Duration.ofSeconds(5);
 
     private static final int MAX_LABEL_LENGTH = 255;
+    private static final Tags OTHERS = tags(ClientName.OTHERS.user(), "", "");
 
     private final Throttling throttling;
     private final List<Ranking> rankings;
@@ -28,11 +30,16 @@ public final class ClientMeters {
     private record Ranking(MultiGauge gauge, ToDoubleFunction<ClientUsage> value) {
         /** Names that differ only in what a label cannot show share a series. */
         void show(List<ClientUsage> all) {
-            Map<Tags, Double> largest = all.stream()
+            List<ClientUsage> ranked = all.stream()
                     .filter(usage -> value.applyAsDouble(usage) > 0)
                     .sorted(Comparator.comparingDouble(value).reversed())
-                    .limit(MAX_SERIES)
-                    .collect(Collectors.toMap(ClientMeters::tags, value::applyAsDouble, Double::sum));
+                    .toList();
+            Map<Tags, Double> largest = new HashMap<>(Map.of(OTHERS, 0.0));
+            for (int i = 0; i < ranked.size(); i++) {
+                ClientUsage usage = ranked.get(i);
+                Tags tags = i < MAX_SERIES ? tags(usage.user(), usage.host(), usage.clientId()) : OTHERS;
+                largest.merge(tags, value.applyAsDouble(usage), Double::sum);
+            }
             gauge.register(
                     largest.entrySet().stream()
                             .<MultiGauge.Row<?>>map(each -> MultiGauge.Row.of(each.getKey(), each.getValue()))
@@ -74,7 +81,9 @@ public final class ClientMeters {
                     .tag("reason", reason)
                     .register(registry);
         }
-        scheduler.scheduleEvery(REFRESH, new ClientMeters(registry, throttling)::refresh);
+        ClientMeters meters = new ClientMeters(registry, throttling);
+        meters.refresh();
+        scheduler.scheduleEvery(REFRESH, meters::refresh);
     }
 
     private static Ranking ranking(
@@ -86,14 +95,14 @@ public final class ClientMeters {
                 value);
     }
 
-    private static Tags tags(ClientUsage usage) {
+    private static Tags tags(String user, String host, String clientId) {
         return Tags.of(
                 "user",
-                Escapes.masked(usage.user(), MAX_LABEL_LENGTH),
+                Escapes.masked(user, MAX_LABEL_LENGTH),
                 "host",
-                usage.host(),
+                host,
                 "client.id",
-                Escapes.masked(usage.clientId(), MAX_LABEL_LENGTH));
+                Escapes.masked(clientId, MAX_LABEL_LENGTH));
     }
 
     private void refresh() {

@@ -13,7 +13,7 @@ public record ClientName(String user, String host, String clientId) {
     static final String ANONYMOUS = QuotaEntity.ANONYMOUS;
 
     /** Stands for the clients that a full table has no room for. */
-    static final ClientName OTHERS = new ClientName("(others)", "", "");
+    public static final ClientName OTHERS = new ClientName("(others)", "", "");
 
     public static ClientName of(Principal principal, String host, String clientId) {
         return principal.name().equals("anonymous") || principal.name().equals(ANONYMOUS)
