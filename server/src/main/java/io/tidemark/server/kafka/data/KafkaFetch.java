@@ -266,10 +266,6 @@ final class KafkaFetch {
                 KafkaError error = DataErrors.ofFetch(leaders.refine(partition, result.error()), exchange.version());
                 return error == KafkaError.NONE ? throttled(partition, id) : refused(partition, fetchOffset, error);
             }
-            if (redirects != null && result.preferredReplica() >= 0) {
-                long end = isolation == Isolation.READ_COMMITTED ? result.lastStableOffset() : result.highWatermark();
-                redirects.onRedirected(partition, fetchOffset, fetchOffset < end, clock.monotonicNs());
-            }
             LeaderEpochs.EpochEnd diverging = result.diverging();
             return new PartitionResult(
                     partition.partition(),
@@ -280,11 +276,22 @@ final class KafkaFetch {
                     diverging == null ? null : new EpochEndOffset(diverging.epoch(), diverging.endOffset()),
                     null,
                     aborted(result.aborted()),
-                    result.preferredReplica(),
+                    preferredReplica(result, fetchOffset),
                     exchange.version() == OLDEST_VERSION && isEmptyEnd(result)
                             ? ByteBuffer.allocate(0)
                             : result.batches(),
                     result.rangeBytes());
+        }
+
+        /** A follower without the client's listener is not named. The client then comes back, and is served here. */
+        private int preferredReplica(ConsumerFetch.Result result, long fetchOffset) {
+            int follower = result.preferredReplica();
+            if (redirects == null || follower < 0) {
+                return -1;
+            }
+            long end = isolation == Isolation.READ_COMMITTED ? result.lastStableOffset() : result.highWatermark();
+            redirects.onRedirected(result.partition(), fetchOffset, fetchOffset < end, clock.monotonicNs());
+            return leaders.isReachable(result.partition(), follower) ? follower : -1;
         }
 
         private PartitionResult refused(TopicPartition partition, long fetchOffset, KafkaError error) {

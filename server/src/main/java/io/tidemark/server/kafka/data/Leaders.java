@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the cluster's metadata adds to the errors of one response. Only failed partitions are looked up. Not thread-safe. */
+/** What the cluster's metadata adds to the errors of one response. Only failed and redirected partitions are looked up. Not thread-safe. */
 public final class Leaders {
     private final MetadataApi metadata;
     private final Caller caller;
@@ -74,6 +74,11 @@ public final class Leaders {
         Optional<NodeEndpoint> leader = endpoint(cluster, state.leader());
         leader.ifPresent(node -> hinted.put(node.nodeId(), node));
         return leader.isPresent() ? new LeaderIdAndEpoch(state.leader(), state.leaderEpoch()) : null;
+    }
+
+    /** Whether the caller's listener has an address for that replica of the partition. */
+    boolean isReachable(TopicPartition partition, int brokerId) {
+        return endpoint(lookUp(partition), brokerId).isPresent();
     }
 
     /** The addresses of the leaders that {@link #hint} has named. */

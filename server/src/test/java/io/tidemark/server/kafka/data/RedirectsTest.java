@@ -20,16 +20,19 @@ final class RedirectsTest {
 
     private final DataRig rig = new DataRig(false);
     private String rack = "rack2";
+    private int follower = 2;
+    private boolean wasRead;
 
     @BeforeEach
     void playTheHandler() {
         rig.fetches = (request, done) -> {
-            done.accept(request.entries().stream().map(RedirectsTest::result).toList());
+            wasRead = request.entries().stream().noneMatch(ConsumerFetch.Entry::mayRedirect);
+            done.accept(request.entries().stream().map(this::result).toList());
             return () -> {};
         };
     }
 
-    private static ConsumerFetch.Result result(ConsumerFetch.Entry entry) {
+    private ConsumerFetch.Result result(ConsumerFetch.Entry entry) {
         boolean leads = entry.partition().partition() != 1;
         return new ConsumerFetch.Result(
                 entry.partition(),
@@ -44,7 +47,7 @@ final class RedirectsTest {
                 END,
                 List.of(),
                 0,
-                leads && entry.mayRedirect() ? 2 : -1);
+                leads && entry.mayRedirect() ? follower : -1);
     }
 
     @Test
@@ -91,6 +94,16 @@ final class RedirectsTest {
         send(opened.sessionId(), 1, END);
 
         assertThat(preferred(END - 1)).isEqualTo(SERVED);
+    }
+
+    @Test
+    void shouldServeAClientWhoseFollowerLacksItsListener() {
+        follower = 3;
+
+        assertThat(preferred(4)).isEqualTo(SERVED);
+        assertThat(wasRead).isFalse();
+        assertThat(preferred(4)).isEqualTo(SERVED);
+        assertThat(wasRead).isTrue();
     }
 
     /** KAFKA-14379. */
