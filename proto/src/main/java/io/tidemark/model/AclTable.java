@@ -9,7 +9,7 @@ import java.util.function.BiPredicate;
 
 /** What some entries say about each resource, whatever their principals and hosts. It is only read once it is filled. */
 final class AclTable {
-    private static final Operation[] OPERATIONS = Operation.values();
+    private static final Operation[] ALL_OPERATIONS = Operation.values();
 
     private final Map<ResourceType, Map<String, Rights>> names = new EnumMap<>(ResourceType.class);
     private final Map<ResourceType, PrefixMap<Rights>> prefixes = new EnumMap<>(ResourceType.class);
@@ -25,7 +25,7 @@ final class AclTable {
 
         private void add(Acl acl) {
             int covered = 0;
-            for (Operation operation : OPERATIONS) {
+            for (Operation operation : ALL_OPERATIONS) {
                 covered |= acl.covers(operation) ? bit(operation) : 0;
             }
             if (acl.permission() == Acl.Permission.DENY) {
