@@ -27,7 +27,16 @@ public final class ClientMeters {
     private final Throttling throttling;
     private final List<Ranking> rankings;
 
-    private record Ranking(MultiGauge gauge, ToDoubleFunction<ClientUsage> value) {
+    private static final class Ranking {
+        private final MultiGauge gauge;
+        private final ToDoubleFunction<ClientUsage> value;
+        private volatile Map<Tags, Double> shown = Map.of();
+
+        Ranking(MultiGauge gauge, ToDoubleFunction<ClientUsage> value) {
+            this.gauge = gauge;
+            this.value = value;
+        }
+
         /** Names that differ only in what a label cannot show share a series. */
         void show(List<ClientUsage> all) {
             List<ClientUsage> ranked = all.stream()
@@ -40,11 +49,11 @@ public final class ClientMeters {
                 Tags tags = i < MAX_SERIES ? tags(usage.user(), usage.host(), usage.clientId()) : OTHERS;
                 largest.merge(tags, value.applyAsDouble(usage), Double::sum);
             }
-            gauge.register(
-                    largest.entrySet().stream()
-                            .<MultiGauge.Row<?>>map(each -> MultiGauge.Row.of(each.getKey(), each.getValue()))
-                            .toList(),
-                    true);
+            shown = largest;
+            // A series that stays is not registered again: a scrape meanwhile could see it twice, and would fail.
+            gauge.register(largest.keySet().stream()
+                    .<MultiGauge.Row<?>>map(tags -> MultiGauge.Row.of(tags, () -> shown.getOrDefault(tags, 0.0)))
+                    .toList());
         }
     }
 
