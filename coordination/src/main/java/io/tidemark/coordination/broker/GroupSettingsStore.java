@@ -113,7 +113,7 @@ public final class GroupSettingsStore {
     private static final class Kind implements SetKind<String, Map<String, String>> {
         @Override
         public Spec spec() {
-            return new Spec(ZkPaths.CONFIG_GROUPS, "groups with settings", 0, MAX_GROUPS);
+            return new Spec(ZkPaths.CONFIG_GROUPS, "groups with settings", MAX_GROUPS, MAX_GROUPS);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.tidemark.runtime.EventLoop;
 import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ public final class QuotaStore {
         String key = change.entity().toString();
         Optional<StoredQuota> old = entries.get(key);
         StoredQuota.apply(change, old).ifPresentOrElse(entry -> entries.put(key, entry), () -> entries.remove(key));
-        return old.map(StoredQuota::quota).orElse(new ClientQuota(change.entity(), Map.of()));
+        return old.map(StoredQuota::quota).orElse(new ClientQuota(change.entity(), Collections.emptyMap()));
     }
 
     private static List<StoredQuota> values(Collection<Map.Entry<String, StoredQuota>> entries) {
