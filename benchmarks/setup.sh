@@ -85,6 +85,30 @@ run_copy() {
   await_child $!
 }
 
+# run_beside_kafka CLASS HEAP WORD...: as run_copy, for a measurement that starts clusters of both systems and uses Kafka's client.
+run_beside_kafka() {
+  local class=$1 heap=$2 peer_version=4.4.0 jars dir jar dist
+  shift 2
+  # shellcheck source=build-tools/release.sh
+  . "$root/build-tools/release.sh"
+  # shellcheck source=build-tools/kafka-clients.sh
+  . "$root/build-tools/kafka-clients.sh"
+  prepare_benchmarks
+  cached "kafka-$peer_version" download_kafka "$peer_version" || exit 69
+  jars=${cache:?}/kafka-$peer_version dir=$(dir_option "$@") jar=$(benchmarks_jar) dist=$(distribution)
+  if [ -n "$dir" ]; then
+    mkdir -p "$dir"
+    app=$(mktemp -d "$(cd "$dir" && pwd)/app-XXXXXX")
+    trap 'rm -rf "$app"' EXIT
+    copy_app "$app"
+    dist=$app/tidemark jar=$app/benchmarks.jar
+  fi
+  "$JAVA_HOME/bin/java" "-Xmx$heap" -XX:+UseSerialGC "${simple_logging[@]}" -Dslf4j.internal.verbosity=WARN \
+    -cp "$jar:$dist/lib/*:$jars/kafka-clients-$peer_version.jar" "$class" \
+    --distribution "$dist" --kafka-jars "$jars" "$@" </dev/null &
+  await_child $!
+}
+
 # await_child PID: waits for it, hands signals on, and returns its status.
 await_child() {
   local child=$1 status=0

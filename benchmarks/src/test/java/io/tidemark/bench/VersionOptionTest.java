@@ -3,6 +3,7 @@ package io.tidemark.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.bench.compare.Compare;
+import io.tidemark.bench.flood.FloodCompare;
 import io.tidemark.bench.groups.GroupCompare;
 import io.tidemark.bench.logs.LogCompare;
 import io.tidemark.bench.opening.LogOpen;
@@ -15,7 +16,7 @@ import picocli.CommandLine;
 
 final class VersionOptionTest {
     @ParameterizedTest
-    @ValueSource(classes = {Compare.class, GroupCompare.class, LogCompare.class, LogOpen.class, LogPauses.class})
+    @ValueSource(classes = {Compare.class, FloodCompare.class, GroupCompare.class, LogCompare.class, LogOpen.class, LogPauses.class})
     void shouldPrintAVersion(Class<?> command) {
         StringWriter out = new StringWriter();
 

@@ -1,17 +1,26 @@
 package io.tidemark.bench.compare;
 
+import com.google.gson.JsonParser;
 import io.tidemark.bench.disk.Workspace;
 import io.tidemark.runtime.Clock;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** Three brokers of one system, set up as in the comparison, for a measurement that brings its own clients. */
 public final class Brokers {
+    private static final int HTTP_TIMEOUT_MS = 30_000;
+
     private final Path data;
+    private final Clock clock;
     private final Tool tool;
     private final Contender contender;
 
@@ -19,18 +28,20 @@ public final class Brokers {
      * @param distribution of Tidemark
      * @param kafkaJars the directory with Kafka's broker and its libraries
      * @param heap of each broker, such as 1g
+     * @param settings KEY=VALUE
      */
-    public record Setup(Path distribution, Path kafkaJars, String heap) {}
+    public record Setup(Path distribution, Path kafkaJars, String heap, List<String> settings) {}
 
     /** @param system {@code kafka} or {@code tidemark} */
     public Brokers(String system, Setup setup, Path directory, Clock clock) throws IOException {
+        this.clock = clock;
         data = directory.resolve("cluster");
         tool = new Tool(Files.createDirectories(directory));
         contender = new ClusterPlan(
                         setup.distribution(),
                         setup.kafkaJars(),
                         setup.heap(),
-                        List.of(),
+                        setup.settings(),
                         ClusterPlan.Tuning.NONE,
                         List.of(),
                         null)
@@ -69,9 +80,37 @@ public final class Brokers {
         return contender.address(false).bootstrap();
     }
 
-    /** The cluster's directory. */
-    public Path data() {
-        return data;
+    /** Returns when every partition's leader serves requests. */
+    public void createTopic(String topic, int partitions, int replicas, Map<String, String> configs)
+            throws IOException, InterruptedException {
+        new ClusterAdmin(contender.address(false), clock).create(topic, partitions, replicas, configs);
+    }
+
+    /** The processor time that all brokers have used since they started. */
+    public Duration cpu() {
+        return contender.brokerPids().values().stream()
+                .map(pid -> ProcessHandle.of(pid)
+                        .flatMap(process -> process.info().totalCpuDuration())
+                        .orElseThrow(() -> new JobFailure("the broker with pid " + pid + " is not running")))
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** The metrics of a broker of Tidemark, in Prometheus' text format. */
+    public String metrics(int broker) throws IOException {
+        String address = JsonParser.parseString(Files.readString(data.resolve("cluster.json")))
+                .getAsJsonObject()
+                .getAsJsonArray("brokers")
+                .get(broker - 1)
+                .getAsJsonObject()
+                .get("httpAddress")
+                .getAsString();
+        URLConnection connection =
+                URI.create("http://" + address + "/metrics").toURL().openConnection();
+        connection.setConnectTimeout(HTTP_TIMEOUT_MS);
+        connection.setReadTimeout(HTTP_TIMEOUT_MS);
+        try (InputStream body = connection.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /** Kills all processes, and deletes their data and logs. */

@@ -153,7 +153,7 @@ public final class GroupCompare implements Callable<Integer> {
     /** After a failure the cluster's data and logs stay. */
     private void measure(Part each) throws Exception {
         String system = each == Part.KAFKA ? "kafka" : "tidemark";
-        Brokers.Setup setup = new Brokers.Setup(distribution, kafkaJars, heap);
+        Brokers.Setup setup = new Brokers.Setup(distribution, kafkaJars, heap, List.of());
         Brokers brokers = new Brokers(system, setup, run.resolve(each.name()), clock);
         brokers.start();
         try (PrintWriter file = new PrintWriter(

@@ -1,12 +1,6 @@
 package io.tidemark.bench.groups;
 
-import com.google.gson.JsonParser;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,7 +18,6 @@ record LoadTime(Testbed testbed) {
     static final int GROWTH = 10;
 
     private static final int IN_FLIGHT = 100;
-    private static final int HTTP_TIMEOUT_MS = 30_000;
 
     private record Shard(int partition, int groups, String lastGroup) {}
 
@@ -101,20 +94,6 @@ record LoadTime(Testbed testbed) {
     }
 
     private LoadTimer timer(int broker) throws IOException {
-        String address = JsonParser.parseString(
-                        Files.readString(testbed.brokers.data().resolve("cluster.json")))
-                .getAsJsonObject()
-                .getAsJsonArray("brokers")
-                .get(broker - 1)
-                .getAsJsonObject()
-                .get("httpAddress")
-                .getAsString();
-        URLConnection connection =
-                URI.create("http://" + address + "/metrics").toURL().openConnection();
-        connection.setConnectTimeout(HTTP_TIMEOUT_MS);
-        connection.setReadTimeout(HTTP_TIMEOUT_MS);
-        try (InputStream body = connection.getInputStream()) {
-            return LoadTimer.parse(new String(body.readAllBytes(), StandardCharsets.UTF_8));
-        }
+        return LoadTimer.parse(testbed.brokers.metrics(broker));
     }
 }
