@@ -16,7 +16,15 @@ import picocli.CommandLine;
 
 final class VersionOptionTest {
     @ParameterizedTest
-    @ValueSource(classes = {Compare.class, FloodCompare.class, GroupCompare.class, LogCompare.class, LogOpen.class, LogPauses.class})
+    @ValueSource(
+            classes = {
+                Compare.class,
+                FloodCompare.class,
+                GroupCompare.class,
+                LogCompare.class,
+                LogOpen.class,
+                LogPauses.class
+            })
     void shouldPrintAVersion(Class<?> command) {
         StringWriter out = new StringWriter();
 

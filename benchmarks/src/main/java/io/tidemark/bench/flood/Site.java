@@ -64,7 +64,8 @@ final class Site {
                 Integer.toString(shape.connections()),
                 Integer.toString(shape.batchBytes())));
         for (TopicPartitionInfo each : partitions.subList(1, partitions.size())) {
-            command.add(each.partition() + ":" + each.leader().host() + ":" + each.leader().port());
+            command.add(each.partition() + ":" + each.leader().host() + ":"
+                    + each.leader().port());
         }
         flood = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -79,11 +80,16 @@ final class Site {
                 PARTITIONS,
                 count,
                 Map.of(
-                        "min.insync.replicas", Integer.toString(Math.min(2, count)),
-                        "segment.bytes", SEGMENT_BYTES,
-                        "retention.bytes", SEGMENT_BYTES,
-                        "retention.ms", "-1",
-                        "file.delete.delay.ms", "0"));
+                        "min.insync.replicas",
+                        Integer.toString(Math.min(2, count)),
+                        "segment.bytes",
+                        SEGMENT_BYTES,
+                        "retention.bytes",
+                        SEGMENT_BYTES,
+                        "retention.ms",
+                        "-1",
+                        "file.delete.delay.ms",
+                        "0"));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()))) {
             var topics = admin.describeTopics(List.of(TOPIC)).allTopicNames().get();
             return Objects.requireNonNull(topics.get(TOPIC)).partitions().stream()
