@@ -48,12 +48,16 @@ enum Client {
             case KAFKA_PYTHON ->
                 python("kafka-python", PYTHON + " -c 'import kafka, lz4, snappy, zstandard'", bootstrap);
             case CONFLUENT_KAFKA -> python("confluent-kafka", PYTHON + " -c 'import confluent_kafka'", bootstrap);
-            case KAFKAJS ->
-                List.of(
-                        "node",
-                        script("kafkajs.js"),
-                        bootstrap,
-                        Clients.kafkajs().toString());
+            case KAFKAJS -> node("kafkajs", bootstrap);
+        };
+    }
+
+    /** Starts a {@link Member} that produces without a pause. It takes TOPIC CLIENT_ID VALUE_BYTES. */
+    List<String> endlessProducer(String bootstrap) {
+        return switch (this) {
+            case CONFLUENT_KAFKA -> python("endless-producer", PYTHON + " -c 'import confluent_kafka'", bootstrap);
+            case KAFKAJS -> node("endless-producer", bootstrap);
+            default -> throw new IllegalStateException(this + " has no endless producer");
         };
     }
 
@@ -75,6 +79,11 @@ enum Client {
     private static List<String> python(String name, String probe, String bootstrap) {
         Clients.require(Program.run(List.of("sh", "-c", probe)).status() == 0, name);
         return List.of(PYTHON, "-B", script(name + ".py"), bootstrap);
+    }
+
+    private static List<String> node(String name, String bootstrap) {
+        return List.of(
+                "node", script(name + ".js"), bootstrap, Clients.kafkajs().toString());
     }
 
     private static Driver process(List<String> command) {
