@@ -27,7 +27,7 @@ final class FairShares {
     private static final double GROW_FAST = 1.2;
 
     private static final int CALM_PERIODS = 20;
-    /** A client is light if it uses at most this part of its share, and at most {@link #LIGHT_PART} of all use. */
+    /** A client is light if it uses at most this part of its share, and at most {@link #LIGHT_PART} of all use before any was slowed. */
     private static final double LIGHT_PART_OF_SHARE = 0.5;
 
     private static final double LIGHT_PART = 0.05;
@@ -212,7 +212,7 @@ final class FairShares {
                 tenants.values().stream().mapToDouble(tenant -> tenant.demands().sum()));
         for (Tenant tenant : tenants.values()) {
             tenant.clientShare = share(tenantShare, tenant.demands());
-            double lightRate = Math.min(LIGHT_PART_OF_SHARE * tenant.clientShare, LIGHT_PART * totalRate);
+            double lightRate = Math.min(LIGHT_PART_OF_SHARE * tenant.clientShare, LIGHT_PART * Math.max(peakRate, totalRate));
             tenant.clients.values().forEach(client -> client.isLight = !client.wasHeld && client.rate <= lightRate);
         }
     }

@@ -7,15 +7,18 @@ public final class LoopLoad {
     /** A loop that is busy for less of its time is not saturated, so fair shares leave at least that much to heavy clients. */
     static final double SATURATED = 0.5;
 
-    /** A request that arrives during a pass waits for its end. */
+    /** A request waits for the pass during which it arrives, and its response for the end of the next. */
     static final long LONG_PASS_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** Requests count as waiting if long passes take this part of the time. */
+    private static final double IN_LONG_PASSES = 0.1;
 
     private static final ThreadLocal<LoopLoad> OF_THREAD = ThreadLocal.withInitial(LoopLoad::new);
 
     private final FairShares shares = new FairShares();
     private long busyNs;
     private long elapsedNs;
-    private boolean isSaturated;
+    private long inLongPassesNs;
     private volatile boolean makesWait;
 
     /** That of the calling thread; one that never reports a pass never counts as saturated. */
@@ -26,16 +29,17 @@ public final class LoopLoad {
     /** The loop has slept for {@code idleNs}, and then handled all that was ready in {@code passNs}. */
     public void passed(long idleNs, long passNs) {
         busyNs += passNs;
+        inLongPassesNs += passNs >= LONG_PASS_NS ? passNs : 0;
         elapsedNs += idleNs + passNs;
         if (elapsedNs >= FairShares.PERIOD_NS) {
-            isSaturated = busyNs >= SATURATED * elapsedNs;
+            makesWait = busyNs >= SATURATED * elapsedNs && inLongPassesNs >= IN_LONG_PASSES * elapsedNs;
             busyNs = 0;
+            inLongPassesNs = 0;
             elapsedNs = 0;
         }
-        makesWait = isSaturated && passNs >= LONG_PASS_NS;
     }
 
-    /** Whether the requests of the current pass have waited for a saturated loop. */
+    /** Whether the loop was saturated in the last period, and made requests wait. */
     boolean makesWait() {
         return makesWait;
     }
