@@ -261,7 +261,10 @@ public enum SafetyRule {
      * Only a leader says that an offset is out of range. Without it a follower says so for an offset below its own log start or above its
      * own high watermark, and the consumer resets a position that the leader would serve.
      */
-    ONLY_LEADER_REJECTS_OFFSET("F2", "follower calls a valid offset out of range");
+    ONLY_LEADER_REJECTS_OFFSET("F2", "follower calls a valid offset out of range"),
+
+    /** A connection's first request waits for its client's debt. Without it a client exceeds its quota by reconnecting. */
+    DEBT_OUTLIVES_CONNECTION("Q1", "new connection ignores its client's debt");
 
     private final String rule;
     private final String fault;
@@ -277,7 +280,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1 and F2). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1, F2 and Q1). */
     public String rule() {
         return rule;
     }

@@ -2,6 +2,7 @@ package io.tidemark.sim;
 
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
+import io.tidemark.coordination.broker.QuotaStore;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterState;
@@ -12,6 +13,7 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.model.ClientQuota;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.Cancellable;
@@ -224,6 +226,17 @@ public final class SimProcess {
 
     public BrokerApi api() {
         return requests().api();
+    }
+
+    /** From now on it reads the cluster's quotas and enforces them. {@code observer} gets what it has adopted. */
+    public QuotaStore watchQuotas(Consumer<List<ClientQuota>> observer) {
+        EventLoop loop = threads.open("quota-store");
+        QuotaStore store = new QuotaStore(zooKeeper, loop, all -> {
+            requests().throttling().adopt(all);
+            observer.accept(all);
+        });
+        loop.execute(store::start);
+        return store;
     }
 
     ReadBufferPool readBuffers() {

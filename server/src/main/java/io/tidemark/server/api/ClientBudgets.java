@@ -1,6 +1,7 @@
 package io.tidemark.server.api;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.quota.Throttling;
@@ -67,6 +68,10 @@ public final class ClientBudgets {
 
     /** @param scheduler resumes the fetches that wait for {@link #responseBytes} */
     public ClientBudgets(Sizes sizes, Scheduler scheduler, Clock clock) {
+        this(sizes, scheduler, clock, SafetyRules.ALL);
+    }
+
+    public ClientBudgets(Sizes sizes, Scheduler scheduler, Clock clock, SafetyRules rules) {
         this.clock = clock;
         messageBytes = sizes.messageBytes();
         connections = new Limit("connections", sizes.connections(), clock);
@@ -78,7 +83,7 @@ public final class ClientBudgets {
         responseQueue = new ResponseQueue(responseBytes, () -> reclaimers.forEach(Runnable::run), scheduler, clock);
         responseBytes.onRelease(responseQueue::admit);
         subscriberBytes = new Limit("subscriber_bytes", sizes.subscriberBytes(), clock);
-        throttling = new Throttling(clock, () -> responseQueue.size() > 0);
+        throttling = new Throttling(clock, () -> responseQueue.size() > 0, rules);
     }
 
     /** What each client may use: its quotas, and its share of these limits. */

@@ -54,7 +54,8 @@ public final class RequestLayer {
         this.broker = broker;
         meters = new RequestMeters(
                 environment.registry(), environment.clock(), LimitFindings.ofQueues(context.health()));
-        budgets = new ClientBudgets(environment.clientBudgets(), environment.scheduler(), environment.clock());
+        budgets = new ClientBudgets(
+                environment.clientBudgets(), environment.scheduler(), environment.clock(), environment.rules());
         LimitFindings.report(budgets, context.health());
         LocalReplicas replicas = broker.replication().local();
         timeSearches = new TimeSearches(replicas, environment.clock(), environment.timeSearchers());

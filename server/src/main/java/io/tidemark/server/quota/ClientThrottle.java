@@ -3,6 +3,7 @@ package io.tidemark.server.quota;
 import io.tidemark.model.ClientUsage;
 import io.tidemark.model.QuotaKey;
 import io.tidemark.model.QuotaTable;
+import io.tidemark.model.SafetyRule;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -50,8 +51,9 @@ final class ClientThrottle implements Throttle {
         this.loop = loop;
         this.later = later;
         this.quotas = Quotas.of(client, broker.table());
+        long initial = broker.rules().keeps(SafetyRule.DEBT_OUTLIVES_CONNECTION) ? BEFORE_FIRST : FREE;
         for (Kind kind : Kind.values()) {
-            waitsUntilNs.set(kind.ordinal(), BEFORE_FIRST);
+            waitsUntilNs.set(kind.ordinal(), initial);
         }
     }
 

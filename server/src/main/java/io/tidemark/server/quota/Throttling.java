@@ -4,6 +4,7 @@ import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ClientUsage;
 import io.tidemark.model.QuotaKey;
 import io.tidemark.model.QuotaTable;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ public final class Throttling {
 
     private final Clock clock;
     private final BooleanSupplier areFetchesQueued;
+    private final SafetyRules rules;
     private final QuotaBuckets buckets;
     private final UsageTable usage = new UsageTable();
     private final FairShares requestMemory = new FairShares();
@@ -41,7 +43,12 @@ public final class Throttling {
 
     /** @param areFetchesQueued whether fetches wait for the memory for responses */
     public Throttling(Clock clock, BooleanSupplier areFetchesQueued) {
+        this(clock, areFetchesQueued, SafetyRules.ALL);
+    }
+
+    public Throttling(Clock clock, BooleanSupplier areFetchesQueued, SafetyRules rules) {
         this.clock = clock;
+        this.rules = rules;
         this.areFetchesQueued = areFetchesQueued;
         this.buckets = new QuotaBuckets(clock.monotonicNs());
     }
@@ -90,6 +97,10 @@ public final class Throttling {
 
     long nowNs() {
         return clock.monotonicNs();
+    }
+
+    SafetyRules rules() {
+        return rules;
     }
 
     QuotaTable table() {

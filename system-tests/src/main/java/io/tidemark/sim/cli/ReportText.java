@@ -62,6 +62,11 @@ final class ReportText {
                             .map(what -> sum.transactions().getOrDefault(what, 0L) + " " + what.text())
                             .collect(Collectors.joining(", ")));
         }
+        if (sum.quotas().runs() > 0) {
+            lines.add("in all: " + sum.quotas().runs() + " runs with quotas, "
+                    + sum.quotas().throttledProduce() + " with a throttled produce, "
+                    + sum.quotas().throttledFetch() + " with a throttled fetch");
+        }
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;
     }
@@ -81,6 +86,11 @@ final class ReportText {
         JsonObject transactions = new JsonObject();
         report.sum().transactions().forEach((what, count) -> transactions.addProperty(what.name(), count));
         json.add("transactions", transactions);
+        JsonObject quotas = new JsonObject();
+        quotas.addProperty("runs", report.sum().quotas().runs());
+        quotas.addProperty("throttledProduce", report.sum().quotas().throttledProduce());
+        quotas.addProperty("throttledFetch", report.sum().quotas().throttledFetch());
+        json.add("quotas", quotas);
         JsonArray violations = new JsonArray();
         report.violations().forEach(found -> violations.add(violation(found)));
         json.add("violations", violations);

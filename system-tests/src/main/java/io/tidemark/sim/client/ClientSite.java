@@ -4,6 +4,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
 import io.tidemark.sim.SimWorld;
+import io.tidemark.sim.quota.SimQuotas;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -16,10 +17,15 @@ import java.util.SortedMap;
  * @param racks of the consumers
  */
 public record ClientSite(
-        SimWorld world, SimNetwork network, SortedMap<Integer, SimHost> hosts, AnswerObserver answers, Racks racks) {
-    /** Without racks. */
+        SimWorld world,
+        SimNetwork network,
+        SortedMap<Integer, SimHost> hosts,
+        AnswerObserver answers,
+        Racks racks,
+        SimQuotas quotas) {
+    /** Without racks and quotas. */
     public ClientSite(SimWorld world, SimNetwork network, SortedMap<Integer, SimHost> hosts, AnswerObserver answers) {
-        this(world, network, hosts, answers, Racks.NONE);
+        this(world, network, hosts, answers, Racks.NONE, new SimQuotas(world, hosts, List.of()));
     }
 
     public ClientSite {

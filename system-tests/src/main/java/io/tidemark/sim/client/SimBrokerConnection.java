@@ -14,6 +14,7 @@ import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
 import io.tidemark.sim.SimStream;
+import io.tidemark.sim.quota.ClientConnection;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,6 +42,7 @@ final class SimBrokerConnection implements BrokerConnection {
     private final SimClientListener listener;
     private final @Nullable GroupListener groups;
     private final SimStream produces;
+    private final ClientConnection produceConnection;
     private final Set<Lane> lanes = new LinkedHashSet<>();
     private boolean closed;
 
@@ -56,6 +58,7 @@ final class SimBrokerConnection implements BrokerConnection {
         this.listener = listener;
         this.groups = groups;
         this.produces = network.open(MessageKind.PRODUCE, threads, broker);
+        this.produceConnection = listener.connect(threads);
     }
 
     @Override
@@ -64,9 +67,9 @@ final class SimBrokerConnection implements BrokerConnection {
             return;
         }
         produces.<List<Wire.ProduceResult>>call(
-                Duration.ofMillis(call.timeoutMs()).plus(MARGIN),
-                reply -> listener.produce(call, reply),
-                results -> answer.accept(replyOf(results)));
+                Duration.ofMillis(call.timeoutMs()).plus(MARGIN).plus(produceConnection.lastThrottle()),
+                reply -> listener.produce(produceConnection, call, reply),
+                results -> answer.accept(replyOn(produceConnection, results)));
     }
 
     @Override
@@ -163,6 +166,14 @@ final class SimBrokerConnection implements BrokerConnection {
         return value == null ? unanswered() : Reply.of(value);
     }
 
+    /** On a stream, no answer means that it has broken. */
+    private <T> Reply<T> replyOn(ClientConnection connection, @Nullable T value) {
+        if (value == null) {
+            connection.reset();
+        }
+        return replyOf(value);
+    }
+
     private <T> Reply<T> flat(@Nullable Reply<T> reply) {
         return reply == null ? unanswered() : reply;
     }
@@ -174,6 +185,7 @@ final class SimBrokerConnection implements BrokerConnection {
     /** One reader's fetches. */
     private final class Lane implements FetchLane {
         private final SimStream stream;
+        private final ClientConnection connection = listener.connect(threads);
 
         Lane(SimStream stream) {
             this.stream = stream;
@@ -182,9 +194,9 @@ final class SimBrokerConnection implements BrokerConnection {
         @Override
         public void fetch(Wire.FetchCall call, Consumer<Reply<List<Wire.FetchResult>>> answer) {
             stream.<List<Wire.FetchResult>>call(
-                    Duration.ofMillis(call.maxWaitMs()).plus(MARGIN),
-                    reply -> listener.fetch(call, reply),
-                    results -> answer.accept(replyOf(results)));
+                    Duration.ofMillis(call.maxWaitMs()).plus(MARGIN).plus(connection.lastThrottle()),
+                    reply -> listener.fetch(connection, call, reply),
+                    results -> answer.accept(replyOn(connection, results)));
         }
 
         @Override

@@ -32,6 +32,8 @@ import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
 import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.quota.ClientConnection;
+import io.tidemark.sim.quota.SimQuotas;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -56,6 +58,7 @@ final class SimClientListener {
     private final SimNetwork network;
     private final AnswerObserver answers;
     private final Racks racks;
+    private final SimQuotas quotas;
 
     SimClientListener(SimHost host, ClientSite site) {
         this.host = host;
@@ -63,9 +66,15 @@ final class SimClientListener {
         this.network = site.network();
         this.answers = site.answers();
         this.racks = site.racks();
+        this.quotas = site.quotas();
     }
 
-    void produce(Wire.ProduceCall call, Consumer<@Nullable List<Wire.ProduceResult>> answer) {
+    ClientConnection connect(ProcessThreads client) {
+        return new ClientConnection(quotas, client, host);
+    }
+
+    void produce(
+            ClientConnection connection, Wire.ProduceCall call, Consumer<@Nullable List<Wire.ProduceResult>> answer) {
         List<Produce.Part> parts = call.parts().stream()
                 .map(part -> new Produce.Part(
                         part.partition(),
@@ -77,18 +86,14 @@ final class SimClientListener {
         Produce.Transaction transaction = call.transactionalId().isEmpty()
                 ? null
                 : new Produce.Transaction(call.transactionalId(), TxnProtocol.V2);
-        var unused = host.running()
-                .api()
-                .produce()
-                .produce(
-                        Caller.ANONYMOUS,
-                        new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction),
-                        results -> {
-                            observe(call, results);
-                            answer.accept(results.stream()
-                                    .map(SimClientListener::toWire)
-                                    .toList());
-                        });
+        connection.produce(
+                new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction),
+                (results, throttleMs) -> {
+                    observe(call, results);
+                    answer.accept(results.stream()
+                            .map(result -> toWire(result, throttleMs))
+                            .toList());
+                });
     }
 
     private void observe(Wire.ProduceCall call, List<Produce.Result> results) {
@@ -119,17 +124,18 @@ final class SimClientListener {
         }
     }
 
-    private static Wire.ProduceResult toWire(Produce.Result result) {
+    private static Wire.ProduceResult toWire(Produce.Result result, int throttleMs) {
         return new Wire.ProduceResult(
                 result.partition(),
                 result.error(),
                 result.message(),
                 result.baseOffset(),
                 result.leader(),
-                result.leaderEpoch());
+                result.leaderEpoch(),
+                throttleMs);
     }
 
-    void fetch(Wire.FetchCall call, Consumer<@Nullable List<Wire.FetchResult>> answer) {
+    void fetch(ClientConnection connection, Wire.FetchCall call, Consumer<@Nullable List<Wire.FetchResult>> answer) {
         List<ConsumerFetch.Entry> entries = call.parts().stream()
                 .map(part -> new ConsumerFetch.Entry(
                                 part.partition(),
@@ -151,15 +157,16 @@ final class SimClientListener {
                 ReaderKind.NATIVE,
                 api.lease(),
                 call.isolation());
-        var unused = api.fetch(Caller.ANONYMOUS, request, results -> {
+        connection.fetch(request, (results, throttleMs) -> {
             for (int i = 0; i < results.size(); i++) {
                 racks.observer().giving(host, entries.get(i), results.get(i));
             }
-            reply.accept(results.stream().map(SimClientListener::toWire).toList());
+            reply.accept(
+                    results.stream().map(result -> toWire(result, throttleMs)).toList());
         });
     }
 
-    private static Wire.FetchResult toWire(ConsumerFetch.Result result) {
+    private static Wire.FetchResult toWire(ConsumerFetch.Result result, int throttleMs) {
         EpochEnd diverging = result.diverging();
         return new Wire.FetchResult(
                 result.partition(),
@@ -173,7 +180,7 @@ final class SimClientListener {
                 result.leaderEpoch(),
                 result.lastStableOffset(),
                 result.preferredReplica(),
-                0);
+                throttleMs);
     }
 
     private static @Nullable TopicId topicId(String field) {

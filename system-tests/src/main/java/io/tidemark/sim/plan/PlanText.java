@@ -18,6 +18,7 @@ import java.util.Locale;
  * racks 2                                               # of brokers and consumers; otherwise none
  * without FETCH_IN_ONE_EPOCH                            # a planted fault; any number of these
  * client 0 acks all idempotence off partition 0 rate 5  # records a second
+ * quota at 100ms each client produce 300 fetch 0        # bytes a second; 0 for no quota
  * length 12000ms
  * at 310ms crash leader down 700ms
  * at 900ms cut 1 -> leader for 800ms
@@ -63,6 +64,7 @@ public final class PlanText {
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
         plan.transactions().forEach(client -> line(text, client.text()));
+        plan.quotas().forEach(step -> line(text, step.text()));
         line(text, "length " + plan.lengthMs() + "ms");
         plan.faults().forEach(fault -> line(text, fault.text()));
         return text.toString();
@@ -101,6 +103,7 @@ public final class PlanText {
         private final List<ClientPlan> clients = new ArrayList<>();
         private final List<MemberPlan> members = new ArrayList<>();
         private final List<TxnClientPlan> transactions = new ArrayList<>();
+        private final List<QuotaStep> quotas = new ArrayList<>();
         private final List<SafetyRule> waived = new ArrayList<>();
         private ClusterShape shape = ClusterShape.DEFAULT;
         private long seed = 1;
@@ -111,7 +114,17 @@ public final class PlanText {
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
             return new SimPlan(
-                    seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, racks);
+                    seed,
+                    shape,
+                    rules,
+                    faults,
+                    clients,
+                    lengthMs,
+                    members,
+                    transactions,
+                    coordinatorLoops,
+                    racks,
+                    quotas);
         }
 
         void read(Words words) {
@@ -131,6 +144,8 @@ public final class PlanText {
                 transactions.add(TxnClientPlan.Writer.read(words));
             } else if (words.take("txn-consumer")) {
                 transactions.add(TxnClientPlan.Reader.read(words));
+            } else if (words.take("quota")) {
+                quotas.add(QuotaStep.read(words));
             } else if (words.take("length")) {
                 lengthMs = positive(words, "length");
             } else if (words.take("at")) {

@@ -16,6 +16,7 @@ import java.util.List;
  * @param transactions their clients; without any, their topics do not exist
  * @param coordinatorLoops of each coordinator of each broker
  * @param racks over which brokers and consumers are spread, so that consumers read from followers; 0 for none
+ * @param quotas in the order of their times
  */
 public record SimPlan(
         long seed,
@@ -27,7 +28,8 @@ public record SimPlan(
         List<MemberPlan> members,
         List<TxnClientPlan> transactions,
         int coordinatorLoops,
-        int racks) {
+        int racks,
+        List<QuotaStep> quotas) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -36,7 +38,7 @@ public record SimPlan(
             List<TimedFault> faults,
             List<ClientPlan> clients,
             long lengthMs) {
-        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1, 0);
+        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1, 0, List.of());
     }
 
     public SimPlan {
@@ -44,6 +46,7 @@ public record SimPlan(
         clients = List.copyOf(clients);
         members = List.copyOf(members);
         transactions = List.copyOf(transactions);
+        quotas = List.copyOf(quotas);
         if (lengthMs < 0) {
             throw new IllegalArgumentException("a run of " + lengthMs + " ms");
         }
@@ -52,38 +55,47 @@ public record SimPlan(
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
         return new SimPlan(
-                seed, shape, rules, other, clients, lengthMs, members, transactions, coordinatorLoops, racks);
+                seed, shape, rules, other, clients, lengthMs, members, transactions, coordinatorLoops, racks, quotas);
     }
 
     /** The same with other clients. */
     public SimPlan withClients(List<ClientPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, other, lengthMs, members, transactions, coordinatorLoops, racks);
+        return new SimPlan(
+                seed, shape, rules, faults, other, lengthMs, members, transactions, coordinatorLoops, racks, quotas);
     }
 
     /** The same, longer or shorter. */
     public SimPlan withLengthMs(long otherMs) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, otherMs, members, transactions, coordinatorLoops, racks);
+                seed, shape, rules, faults, clients, otherMs, members, transactions, coordinatorLoops, racks, quotas);
     }
 
     /** The same with other members. */
     public SimPlan withMembers(List<MemberPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, other, transactions, coordinatorLoops, racks);
+        return new SimPlan(
+                seed, shape, rules, faults, clients, lengthMs, other, transactions, coordinatorLoops, racks, quotas);
     }
 
     /** The same with other clients of transactions. */
     public SimPlan withTransactions(List<TxnClientPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, other, coordinatorLoops, racks);
+        return new SimPlan(
+                seed, shape, rules, faults, clients, lengthMs, members, other, coordinatorLoops, racks, quotas);
     }
 
     /** The same with more or fewer loops. */
     public SimPlan withCoordinatorLoops(int other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions, other, racks);
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions, other, racks, quotas);
     }
 
     /** The same with more or fewer racks. */
     public SimPlan withRacks(int other) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, other);
+                seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, other, quotas);
+    }
+
+    /** The same with other quotas. */
+    public SimPlan withQuotas(List<QuotaStep> other) {
+        return new SimPlan(
+                seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, racks, other);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.quota.QuotaCounts;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param groups what happened to consumer groups; what never did is left out
  * @param transactions the same for transactions
  * @param fromFollowers records that followers gave to consumers
+ * @param quotas runs with them, and those in which they held a request back
  */
 public record RunCounts(
         long events,
@@ -33,9 +35,11 @@ public record RunCounts(
         long unjudged,
         SortedMap<Coverage, Long> groups,
         SortedMap<TxnCoverage, Long> transactions,
-        long fromFollowers) {
+        long fromFollowers,
+        QuotaCounts quotas) {
     /** Nothing happened yet. */
-    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0);
+    public static final RunCounts NONE =
+            new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE);
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
@@ -51,7 +55,8 @@ public record RunCounts(
                 unjudged + other.unjudged,
                 sum(groups, other.groups),
                 sum(transactions, other.transactions),
-                fromFollowers + other.fromFollowers);
+                fromFollowers + other.fromFollowers,
+                quotas.plus(other.quotas));
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, Duration elapsed) {
     private static final double NS_PER_S = 1e9;
 
-    /** So many runs with groups, or with transactions, show everything that is counted of them. */
+    /** So many runs with groups, transactions or quotas show everything that is counted of them. */
     private static final int RUNS_FOR_COVERAGE = 50;
 
     /**
@@ -62,6 +62,10 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
             Stream.of(TxnCoverage.values())
                     .filter(what -> !what.needsDisaster() && !sum.transactions().containsKey(what))
                     .forEach(what -> missed.add("no " + what.text()));
+        }
+        if (sum.quotas().runs() >= RUNS_FOR_COVERAGE
+                && Math.min(sum.quotas().throttledProduce(), sum.quotas().throttledFetch()) == 0) {
+            missed.add("no throttled produce, or no throttled fetch");
         }
         return missed;
     }

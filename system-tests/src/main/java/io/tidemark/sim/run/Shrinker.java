@@ -54,6 +54,7 @@ public final class Shrinker {
         dropTxnClients();
         attempt(best.withCoordinatorLoops(1));
         attempt(best.withRacks(0));
+        attempt(best.withQuotas(List.of()));
         cutLength();
         eachFault(Shrinker::shorter);
         eachFault(Shrinker::rounder);

@@ -29,6 +29,7 @@ import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.ClusterShape;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.ZooKeeperFault;
+import io.tidemark.sim.quota.SimQuotas;
 import io.tidemark.sim.txn.TxnWorkload;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class SimRun {
     private final SimCluster cluster;
     private final FaultStriker striker;
     private final FollowerReadCheck followerReads;
+    private final SimQuotas quotas;
     private final Workload workload;
     private final GroupWorkload groups;
     private final TxnWorkload transactions;
@@ -69,7 +71,9 @@ public final class SimRun {
         this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan));
         this.striker = new FaultStriker(world, cluster);
         this.followerReads = new FollowerReadCheck(cluster);
-        ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks());
+        this.quotas = new SimQuotas(world, cluster.hosts(), plan.quotas());
+        ClientSite site =
+                new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks(), quotas);
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
         this.transactions = new TxnWorkload(cluster, site);
@@ -147,6 +151,7 @@ public final class SimRun {
                 transactions.prepareOffsets();
             }
             striker.begin(plan.faults());
+            quotas.start();
             workload.start();
             groups.start();
             plan.transactions().forEach(transactions::start);
@@ -201,6 +206,7 @@ public final class SimRun {
             // Nobody gets past the damage until an operator acts.
             return;
         }
+        cluster.await("all brokers have the last quotas", quotas::areAdopted, LONGEST_DRAIN);
         transactions.finish();
         groups.finish(checks::isAtRest);
         checks.compareReplicas();
@@ -250,6 +256,7 @@ public final class SimRun {
                 isJudged ? 0 : 1,
                 groups.counts(),
                 transactions.counts(),
-                followerReads.records());
+                followerReads.records(),
+                quotas.counts());
     }
 }

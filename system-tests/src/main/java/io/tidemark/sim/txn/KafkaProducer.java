@@ -14,7 +14,6 @@ import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.replication.produce.Produce;
-import io.tidemark.server.api.Caller;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimCluster;
@@ -149,7 +148,7 @@ final class KafkaProducer implements TxnProducer {
                     Produce.Origin.KAFKA,
                     new Produce.Transaction(session.id(), protocol));
             Consumer<Produce.Result> onError = host.afterChecks(result -> reply.accept(checkError(host.id(), result)));
-            var unused = host.running().api().produce().produce(Caller.ANONYMOUS, request, results -> {
+            client.connectionTo(host).produce(request, (results, throttleMs) -> {
                 Produce.Result result = results.get(0);
                 if (result.error() != ErrorCode.NONE) {
                     onError.accept(result);

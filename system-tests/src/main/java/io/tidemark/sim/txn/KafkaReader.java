@@ -6,7 +6,6 @@ import io.tidemark.model.Isolation;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
-import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
@@ -62,7 +61,7 @@ final class KafkaReader extends TxnReader {
             ConsumerFetch.Request request = new ConsumerFetch.Request(
                     maxWaitMs, 1, plan.maxBytes(), entries, ReaderKind.KAFKA, api.lease(), Isolation.READ_COMMITTED);
             Consumer<TxnClient.Result<Fetched>> later = host.afterChecks(reply);
-            var unused = api.fetch(Caller.ANONYMOUS, request, results -> {
+            client.connectionTo(host).fetch(request, (results, throttleMs) -> {
                 client.site.racks().observer().giving(host, entries.get(0), results.get(0));
                 later.accept(copy(results.get(0)));
             });

@@ -14,6 +14,7 @@ import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
 import io.tidemark.sim.client.ClientLife;
 import io.tidemark.sim.client.ClientSite;
+import io.tidemark.sim.quota.ClientConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -42,6 +43,7 @@ final class TxnClient {
     final ClientLife life;
     final SeededRandomness random;
     private final SortedMap<TopicPartition, Integer> leaders = new TreeMap<>();
+    private final SortedMap<Integer, ClientConnection> connections = new TreeMap<>();
 
     /** A response: an error, or a value. */
     record Result<T>(ErrorCode error, @Nullable T value) {
@@ -126,6 +128,11 @@ final class TxnClient {
                 });
     }
 
+    /** For the produces or fetches of a model of Kafka's client, which closes it when a request times out. */
+    ClientConnection connectionTo(SimHost host) {
+        return connections.computeIfAbsent(host.id(), id -> new ClientConnection(site.quotas(), life.threads(), host));
+    }
+
     /** The response is null if none arrives. */
     <A> void send(
             MessageKind kind,
@@ -147,7 +154,12 @@ final class TxnClient {
                                 reply.accept(null);
                             }
                         },
-                        response);
+                        received -> {
+                            if (received == null) {
+                                connectionTo(host).reset();
+                            }
+                            response.accept(received);
+                        });
     }
 
     /** Fetches and checks the group's offset of the input, which is 0 if it has none. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.sim.quota.QuotaCounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +112,8 @@ final class SeedPoolTest {
     void shouldSayWhatRunsShowedTooLittleOf() {
         // given
         RunReport.Floors floors = new RunReport.Floors(10, 5, 3, 2);
-        RunCounts sum = new RunCounts(20, 30, 9, 2, 4, 0, 4, 0, 0, new TreeMap<>(), new TreeMap<>(), 0);
+        RunCounts sum =
+                new RunCounts(20, 30, 9, 2, 4, 0, 4, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE);
 
         // then
         assertThat(new RunReport(2, sum, List.of(), Duration.ofSeconds(1)).missed(floors))
@@ -141,7 +143,7 @@ final class SeedPoolTest {
 
     private static RunResult clean(long seed) {
         return new RunResult.Clean(
-                new RunCounts(10, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0), seed);
+                new RunCounts(10, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE), seed);
     }
 
     private static RunResult everyTenthViolates(long seed) {
