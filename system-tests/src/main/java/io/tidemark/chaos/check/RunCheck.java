@@ -4,6 +4,7 @@ import io.tidemark.chaos.check.Finding.Example;
 import io.tidemark.chaos.check.RunVerdict.Outcome;
 import io.tidemark.chaos.check.RunVerdict.Totals;
 import io.tidemark.chaos.check.TimedHistory.Write;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.ClusterView;
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.GroupEvent;
@@ -16,6 +17,7 @@ import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.Throttled;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.history.Action;
 import io.tidemark.history.ReadRecords;
@@ -70,9 +72,7 @@ public final class RunCheck {
     }
 
     private RunVerdict judge() {
-
         findings.addAll(new HistoryCheck(run, history).findings());
-
         findings.add(samples.leaders());
         checkProcesses();
         history.notes(Recording.LEFT_OUT)
@@ -105,6 +105,7 @@ public final class RunCheck {
         Map<String, Long> transactions = run.workload().transactions() ? checkTransactions() : Map.of();
         List<ClientVerdict> otherClients = run.workload().otherClients() ? checkOtherClients() : List.of();
         Map<String, Long> racks = Racks.of(run).count() > 0 ? checkRacks() : Map.of();
+        Map<String, Long> quotas = run.settings().containsKey(Throttled.SETTING) ? checkQuotas() : Map.of();
         findings.removeIf(finding -> finding.illegal() + finding.allowed() == 0);
         findings.sort(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
                 .thenComparing(Finding::kind));
@@ -117,7 +118,26 @@ public final class RunCheck {
                 groups,
                 transactions,
                 otherClients,
-                racks);
+                racks,
+                quotas);
+    }
+
+    private Map<String, Long> checkQuotas() {
+        if (!Files.exists(folder.throttled())) {
+            shortfalls.add("throttled.json is missing");
+            return Map.of();
+        }
+        Throttled throttled = RunFolder.read(folder.throttled(), Throttled.class);
+        require("changes of quotas", throttled.changes(), 2);
+        require("samples of throttled producers", throttled.produceSamples(), 1);
+        require("samples of throttled consumers", throttled.fetchSamples(), 1);
+        if (run.workload().client() == ClientKind.NATIVE) {
+            require("ms throttled of Tidemark's clients", throttled.nativeMs(), 1);
+        }
+        if (run.workload().usesKafka()) {
+            require("ms throttled of Kafka's clients", throttled.kafkaMs(), 1);
+        }
+        return throttled.counts();
     }
 
     private Map<String, Long> checkRacks() {

@@ -18,6 +18,7 @@ import java.util.Objects;
  * @param transactions counts by what they count; none in a run without transactions
  * @param otherClients none in a run without them
  * @param racks where consumers got their bytes; none in a run without racks
+ * @param quotas how long clients were throttled; none in a run without quotas
  */
 public record RunVerdict(
         Outcome outcome,
@@ -28,7 +29,8 @@ public record RunVerdict(
         List<GroupTotals> groups,
         Map<String, Long> transactions,
         List<ClientVerdict> otherClients,
-        Map<String, Long> racks) {
+        Map<String, Long> racks,
+        Map<String, Long> quotas) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
@@ -39,6 +41,7 @@ public record RunVerdict(
                 Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(transactions, Map.of())));
         otherClients = List.copyOf(Objects.requireNonNullElse(otherClients, List.of()));
         racks = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(racks, Map.of())));
+        quotas = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(quotas, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -94,6 +97,9 @@ public record RunVerdict(
         }
         if (!racks.isEmpty()) {
             lines.add("  " + new GroupTotals("racks", racks).summary());
+        }
+        if (!quotas.isEmpty()) {
+            lines.add("  " + new GroupTotals("quotas", quotas).summary());
         }
         otherClients.forEach(client -> lines.add("  " + client.summary()));
         for (Finding finding : findings) {

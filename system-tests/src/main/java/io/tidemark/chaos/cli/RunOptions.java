@@ -82,6 +82,9 @@ final class RunOptions {
                     + " and wrong clocks to a mix of all nemeses.")
     private boolean otherClients;
 
+    @Option(names = "--quotas", description = "Set and change byte quotas that throttle the clients.")
+    private boolean quotas;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -102,6 +105,7 @@ final class RunOptions {
         require(!groups || scenario.isMix(), "--groups needs a random mix, not " + scenario);
         require(!transactions || scenario.isMix(), "--transactions needs a random mix, not " + scenario);
         require(!otherClients || scenario.isMix(), "--other-clients needs a random mix, not " + scenario);
+        require(!quotas || scenario.isMix(), "--quotas needs a random mix, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
         ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks);
@@ -110,6 +114,7 @@ final class RunOptions {
                 .withClient(client);
         schedule = transactions ? schedule.withTransactions() : schedule;
         schedule = otherClients ? schedule.withOtherClients() : schedule;
+        schedule = quotas ? schedule.withQuotas() : schedule;
         return groups ? schedule.withGroups() : schedule;
     }
 

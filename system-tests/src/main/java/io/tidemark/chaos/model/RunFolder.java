@@ -121,6 +121,11 @@ public record RunFolder(Path root) {
                 : List.of();
     }
 
+    /** The {@link Throttled} of a run with quotas. */
+    public Path throttled() {
+        return root.resolve("throttled.json");
+    }
+
     /** The verdict for programs. */
     public Path verdict() {
         return root.resolve("verdict.json");

@@ -133,6 +133,9 @@ public final class Report {
         if (!verdict.racks().isEmpty()) {
             counts("Racks", verdict.racks());
         }
+        if (!verdict.quotas().isEmpty()) {
+            counts("Quotas", verdict.quotas());
+        }
         if (!verdict.otherClients().isEmpty()) {
             otherClients();
         }

@@ -108,7 +108,8 @@ public final class ChaosRun {
                 GroupWorkload groups =
                         new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap);
                 TxnWorkload transactions = new TxnWorkload(recording);
-                OtherClients others = new OtherClients(recording)) {
+                OtherClients others = new OtherClients(recording);
+                QuotaOperator quotas = new QuotaOperator(cluster, recording)) {
             if (schedule.otherClients()) {
                 say("starting the other clients");
                 others.start(installed, cluster.testbed().journal(), cluster.bootstrap(ClientKind.KAFKA));
@@ -116,6 +117,9 @@ public final class ChaosRun {
             groups.start();
             if (schedule.transactions()) {
                 transactions.start(cluster.bootstrap(ClientKind.KAFKA));
+            }
+            if (schedule.quotas()) {
+                quotas.start();
             }
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             groups.calmDown();
@@ -126,6 +130,9 @@ public final class ChaosRun {
                 others.faultsEnded();
             }
             observer.awaitRecovered();
+            if (schedule.quotas()) {
+                quotas.finish();
+            }
             say("reading every partition from its beginning");
             workload.drain(() -> {
                 if (schedule.groups()) {

@@ -97,6 +97,7 @@ public enum Scenario {
                 ClientKind.NATIVE,
                 false,
                 false,
+                false,
                 false);
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.Throttled;
 import io.tidemark.chaos.model.WorkloadPlan;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param groups whether consumer groups read the topics too
  * @param transactions whether transactional clients run too
  * @param otherClients whether the clients of other libraries run too
+ * @param quotas whether byte quotas are set and changed meanwhile
  */
 public record Schedule(
         Scenario scenario,
@@ -33,7 +35,8 @@ public record Schedule(
         ClientKind client,
         boolean groups,
         boolean transactions,
-        boolean otherClients) {
+        boolean otherClients,
+        boolean quotas) {
     /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
         Objects.requireNonNull(scenario, "unknown scenario");
@@ -58,7 +61,8 @@ public record Schedule(
                 other,
                 groups,
                 transactions,
-                otherClients);
+                otherClients,
+                quotas);
     }
 
     /** The same with consumer groups, and with some faults aimed at their coordinators. */
@@ -73,14 +77,25 @@ public record Schedule(
                 client,
                 true,
                 transactions,
-                otherClients);
+                otherClients,
+                quotas);
     }
 
     /** The same with transactional clients. */
     public Schedule withTransactions() {
         ClusterPlan configured = cluster.withDefaults(GroupPlan.BROKER_CONFIGS);
         return new Schedule(
-                scenario, seed, durationMs, recordsPerSecond, configured, rounds, client, groups, true, otherClients);
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                configured,
+                rounds,
+                client,
+                groups,
+                true,
+                otherClients,
+                quotas);
     }
 
     /** The same with the clients of other libraries. */
@@ -88,7 +103,33 @@ public record Schedule(
         ClusterPlan configured =
                 cluster.withDefaults(GroupPlan.BROKER_CONFIGS).withDefaults(OtherClientsPlan.BROKER_CONFIGS);
         return new Schedule(
-                scenario, seed, durationMs, recordsPerSecond, configured, rounds, client, groups, transactions, true);
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                configured,
+                rounds,
+                client,
+                groups,
+                transactions,
+                true,
+                quotas);
+    }
+
+    /** The same with quotas. */
+    public Schedule withQuotas() {
+        return new Schedule(
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster,
+                rounds,
+                client,
+                groups,
+                transactions,
+                otherClients,
+                true);
     }
 
     /** Whether the brokers must run under libfaketime for one of its faults. */
@@ -105,6 +146,9 @@ public record Schedule(
         settings.put("zookeepers", Integer.toString(cluster.zookeepers()));
         if (cluster.racks() > 0) {
             settings.put(Racks.SETTING, Integer.toString(cluster.racks()));
+        }
+        if (quotas) {
+            settings.put(Throttled.SETTING, "on");
         }
         settings.put("network", cluster.network().name().toLowerCase(Locale.ROOT));
         settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));

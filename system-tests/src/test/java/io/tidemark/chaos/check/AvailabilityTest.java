@@ -80,6 +80,7 @@ final class AvailabilityTest {
                 List.of(),
                 Map.of(),
                 List.of(),
+                Map.of(),
                 Map.of());
     }
 }
