@@ -212,7 +212,8 @@ final class FairShares {
                 tenants.values().stream().mapToDouble(tenant -> tenant.demands().sum()));
         for (Tenant tenant : tenants.values()) {
             tenant.clientShare = share(tenantShare, tenant.demands());
-            double lightRate = Math.min(LIGHT_PART_OF_SHARE * tenant.clientShare, LIGHT_PART * Math.max(peakRate, totalRate));
+            double lightRate =
+                    Math.min(LIGHT_PART_OF_SHARE * tenant.clientShare, LIGHT_PART * Math.max(peakRate, totalRate));
             tenant.clients.values().forEach(client -> client.isLight = !client.wasHeld && client.rate <= lightRate);
         }
     }
