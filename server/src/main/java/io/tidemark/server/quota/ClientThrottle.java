@@ -217,7 +217,8 @@ final class ClientThrottle implements Throttle {
         if (debtNs == 0) {
             return;
         }
-        long waitNs = Math.min(debtNs, MAX_WAIT_NS);
+        boolean isForTime = reason.equals(QuotaKey.REQUEST_PERCENTAGE.key());
+        long waitNs = Math.min(debtNs, isForTime ? MAX_WAIT_FOR_TIME.toNanos() : MAX_WAIT_NS);
         long beforeNs = waitsUntilNs.getAndUpdate(
                 kind.ordinal(), untilNs -> leftNs(untilNs, nowNs) < waitNs ? nowNs + waitNs : untilNs);
         broker.usageOf(client(), nowNs).throttled(reason, waitNs, nowNs);

@@ -14,6 +14,9 @@ public interface Throttle {
     /** Below the request timeouts of clients. A longer debt stays, and makes the next request wait too. */
     Duration MAX_WAIT = Duration.ofSeconds(10);
 
+    /** For the quota of request time, as in Kafka: heartbeats wait for that one too, and for the requests before them. */
+    Duration MAX_WAIT_FOR_TIME = Duration.ofSeconds(1);
+
     /** Each kind waits for its own debts only, so that a consumer's heartbeat never waits for the bytes that it has fetched. */
     enum Kind {
         PRODUCE,

@@ -182,6 +182,18 @@ final class ThrottlingTest {
     }
 
     @Test
+    void shouldDelayAHeartbeatByAtMostASecondHoweverMuchTimeItsClientOwes() {
+        set(EACH_USER, REQUEST_PERCENTAGE, 1);
+        Throttle connection = connect("ann", "");
+
+        connection.handled(COORDINATION, Duration.ofMillis(500).toNanos());
+
+        assertThat(Duration.ofNanos(connection.debtNs(COORDINATION))).hasSeconds(49);
+        assertThat(connection.throttleTimeMs(COORDINATION)).isEqualTo(1_000);
+        assertThat(connect("ann", "").throttleTimeMs(OTHER)).isEqualTo(1_000);
+    }
+
+    @Test
     void shouldRefundPartitionsThatWereNotChanged() {
         set(EACH_USER, CONTROLLER_MUTATION_RATE, 0.5);
         Throttle connection = connect("ann", "");
