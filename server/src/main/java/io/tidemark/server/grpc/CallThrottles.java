@@ -20,6 +20,7 @@ import io.tidemark.server.quota.Throttling;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.GroupServiceGrpc;
+import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
@@ -31,7 +32,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Gives each call of a client its {@link Throttle}, and charges it the time of its handlers. A stream of records is not read while it
- * must wait. A unary call waits too, and is refused if the debt is longer than any wait. Services hold back reads themselves.
+ * must wait. A unary call waits too, and most are refused if the debt is longer than any wait. Services hold back reads themselves.
  */
 final class CallThrottles implements ServerInterceptor {
     private static final Map<String, Kind> KINDS = new HashMap<>();
@@ -88,7 +89,7 @@ final class CallThrottles implements ServerInterceptor {
         ServerCall<Q, A> paced = call;
         if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             Duration debt = Duration.ofNanos(throttle.debtNs(kind));
-            if (debt.compareTo(Throttle.MAX_WAIT) > 0) {
+            if (debt.compareTo(Throttle.MAX_WAIT) > 0 && mayRefuse(kind, method)) {
                 StatusRuntimeException refusal = Errors.aboveQuota(debt);
                 call.close(refusal.getStatus(), refusal.getTrailers());
                 return new ServerCall.Listener<>() {};
@@ -105,6 +106,12 @@ final class CallThrottles implements ServerInterceptor {
     /** Health checks must not fail for a quota, and an operator must be able to correct one. */
     private static boolean isExempt(String method) {
         return method.startsWith("grpc.") || method.startsWith("tidemark.v1.QuotaService/");
+    }
+
+    /** A member must stay in its group. A client asks for metadata before any other call, even one that corrects its quota. */
+    private static boolean mayRefuse(Kind kind, String method) {
+        return kind != Kind.COORDINATION
+                && !method.equals(MetadataServiceGrpc.getMetadataMethod().getFullMethodName());
     }
 
     private static long halfOfTimeLeftNs() {
