@@ -2,6 +2,8 @@ package io.tidemark.server.quota;
 
 import io.tidemark.model.QuotaKey;
 import io.tidemark.model.QuotaTable;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,16 @@ record Quota(
                 match.value(),
                 match.entity().user().isPresent() ? client.user() : null,
                 match.entity().clientId().isPresent() ? client.clientId() : null);
+    }
+
+    /** Whether the table still has it for its clients. No entry has an empty name, so that stands for any other. */
+    boolean isIn(QuotaTable table) {
+        ClientName client =
+                new ClientName(Objects.requireNonNullElse(user, ""), "", Objects.requireNonNullElse(clientId, ""));
+        Optional<Quota> now = key == QuotaKey.CONNECTION_CREATION_RATE
+                ? table.ofAddress(client.user()).map(match -> new Quota(key, match.value(), user, null))
+                : table.ofClient(key, client.user(), client.clientId()).map(match -> of(key, match, client));
+        return now.equals(Optional.of(this));
     }
 
     /** The one that clients share when there is no room for a bucket of their own. */

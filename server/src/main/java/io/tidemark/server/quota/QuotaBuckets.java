@@ -1,5 +1,6 @@
 package io.tidemark.server.quota;
 
+import io.tidemark.model.QuotaTable;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,11 @@ final class QuotaBuckets {
 
     long debtNs(Quota quota, long nowNs) {
         return with(quota, nowNs, bucket -> bucket.debtNs(nowNs));
+    }
+
+    /** Drops the buckets of other quotas, whose debts would return with their values. */
+    void retain(QuotaTable table) {
+        buckets.keySet().removeIf(quota -> !quota.isIn(table));
     }
 
     int size() {

@@ -56,6 +56,7 @@ public final class Throttling {
     /** All quotas from now on, also for open connections. A wait that has begun is not cut short. */
     public void adopt(List<ClientQuota> all) {
         table = new QuotaTable(all);
+        buckets.retain(table);
     }
 
     /** Of the clients that were active in the last seconds, in no order. Call it regularly: it also forgets the others. */

@@ -150,6 +150,45 @@ final class ThrottlingTest {
     }
 
     @Test
+    void shouldNotReviveADebtWhenAQuotaIsSetAgain() {
+        set(EACH_USER, PRODUCER_BYTE_RATE, 1_000);
+        connect("ann", "").produced(100_000);
+
+        throttling.adopt(List.of());
+        set(EACH_USER, PRODUCER_BYTE_RATE, 1_000);
+
+        assertThat(connect("ann", "").debtNs(PRODUCE)).isZero();
+    }
+
+    @Test
+    void shouldKeepDebtsWhenAnotherEntryChanges() {
+        List<QuotaEntity> entities = List.of(
+                EACH_USER,
+                QuotaEntity.ofClient(named("ann"), ABSENT),
+                QuotaEntity.ofClient(named("ann"), DEFAULT),
+                QuotaEntity.ofClient(DEFAULT, named("app")),
+                QuotaEntity.ofClient(ABSENT, named("app")),
+                QuotaEntity.ofClient(ABSENT, DEFAULT));
+        ClientQuota ofAddresses = new ClientQuota(QuotaEntity.ofIp(DEFAULT), Map.of(CONNECTION_CREATION_RATE, 0.5));
+        ClientQuota other =
+                new ClientQuota(QuotaEntity.ofClient(named("bob"), ABSENT), Map.of(PRODUCER_BYTE_RATE, 5.0));
+        for (QuotaEntity entity : entities) {
+            ClientQuota own = new ClientQuota(entity, Map.of(PRODUCER_BYTE_RATE, 1_000.0));
+            throttling.adopt(List.of(own, ofAddresses));
+            connect("ann", "app").produced(3_000);
+            throttling.accept("10.0.0.1");
+
+            throttling.adopt(List.of(own, ofAddresses, other));
+
+            assertThat(connect("ann", "app").throttleTimeMs(PRODUCE))
+                    .as("%s", entity)
+                    .isEqualTo(2_000);
+            assertThat(throttling.accept("10.0.0.1").delay()).hasSeconds(1);
+            throttling.adopt(List.of());
+        }
+    }
+
+    @Test
     void shouldShareABucketWhereTheNamesAgreeInTheEntrysParts() {
         set(QuotaEntity.ofClient(ABSENT, DEFAULT), PRODUCER_BYTE_RATE, 1_000);
         connect("ann", "app").produced(2_000);
