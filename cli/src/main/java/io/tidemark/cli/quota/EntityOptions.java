@@ -33,14 +33,9 @@ final class EntityOptions {
                     "say whom the quota is for, with --user, --client-id, --ip or their --default-... forms");
         }
         return new QuotaEntity(
-                part("user", user, defaultUser, EntityOptions::user),
+                part("user", user, defaultUser, Part::named),
                 part("client-id", clientId, defaultClientId, Part::named),
                 part("ip", ip, defaultIp, Part::address));
-    }
-
-    /** Logs spell the principal of unauthenticated clients in lower case, and a quota for that name would hold for nobody. */
-    static Part user(String name) {
-        return Part.named(name.equals("anonymous") ? QuotaEntity.ANONYMOUS : name);
     }
 
     /** Accepts the entities that have all the given parts. */

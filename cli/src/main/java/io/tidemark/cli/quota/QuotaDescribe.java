@@ -88,9 +88,7 @@ final class QuotaDescribe implements Callable<Integer> {
                         key,
                         table.ofClient(
                                 key,
-                                user == null
-                                        ? QuotaEntity.ANONYMOUS
-                                        : EntityOptions.user(user).name(),
+                                Objects.requireNonNullElse(user, QuotaEntity.ANONYMOUS),
                                 Objects.requireNonNullElse(clientId, ""))));
         Stream<Row> ofAddress =
                 address.stream().map(each -> new Row(QuotaKey.CONNECTION_CREATION_RATE, table.ofAddress(each)));

@@ -3,6 +3,7 @@ package io.tidemark.server.api;
 import io.tidemark.model.Access;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
+import io.tidemark.model.QuotaEntity;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.quota.ClientName;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Caller {
     /** The caller on a listener without authentication. */
-    public static final Caller ANONYMOUS = of(new Principal("anonymous"), null, why -> {});
+    public static final Caller ANONYMOUS = of(new Principal(QuotaEntity.ANONYMOUS), null, why -> {});
 
     /** The client id with which a broker passes on the calls of its plain API. */
     public static final String PLAIN_API_CLIENT_ID = "__tidemark-plain-api";

@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 final class KafkaLogins {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaLogins.class);
 
-    /** Kafka's name for a client that has not authenticated. */
-    private static final Principal ANONYMOUS = new Principal("ANONYMOUS");
-
     private final SecurityConfig config;
     private final Security security;
     private final SaslUsers users;
@@ -42,7 +39,8 @@ final class KafkaLogins {
         }
         Optional<Supplier<Credentials>> own = security.credentials(listener);
         // Caller.ANONYMOUS is exempt from ACLs.
-        Caller anonymous = (config.aclsEnforced() ? client(ANONYMOUS, refusals) : Caller.ANONYMOUS).through(id);
+        Caller anonymous =
+                (config.aclsEnforced() ? client(Caller.ANONYMOUS.principal(), refusals) : Caller.ANONYMOUS).through(id);
         KafkaSecurity certified = KafkaSecurity.anonymous(own, anonymous);
         if (listener.clientAuth() != ClientAuth.NONE) {
             CertificateJudge trusted = judge(listener, own.orElseThrow(), refusals);

@@ -16,7 +16,7 @@ public record ClientName(String user, String host, String clientId) {
     public static final ClientName OTHERS = new ClientName("(others)", "", "");
 
     public static ClientName of(Principal principal, String host, String clientId) {
-        return principal.name().equals("anonymous") || principal.name().equals(ANONYMOUS)
+        return principal.name().equals(ANONYMOUS)
                 ? new ClientName(ANONYMOUS, host, clientId)
                 : new ClientName(principal.name(), "", clientId);
     }

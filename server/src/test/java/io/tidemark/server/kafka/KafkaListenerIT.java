@@ -184,7 +184,7 @@ final class KafkaListenerIT {
             assertThat(receive(socket)).isEqualTo(body);
         }
         sent.get();
-        assertThat(whoAmI(socket)).isEqualTo("anonymous");
+        assertThat(whoAmI(socket)).isEqualTo("ANONYMOUS");
     }
 
     @Test
@@ -196,7 +196,7 @@ final class KafkaListenerIT {
         until(() -> rig.shared.responseBytes().used() > 0);
 
         // Connections take the loops in turn, so one of these shares the stalled one's.
-        assertThat(List.of(whoAmI(connect()), whoAmI(connect()))).containsOnly("anonymous");
+        assertThat(List.of(whoAmI(connect()), whoAmI(connect()))).containsOnly("ANONYMOUS");
         until(() -> {
             rig.clock.advance(Duration.ofSeconds(1));
             return rig.disconnects().contains("unread_response=1");
@@ -211,7 +211,7 @@ final class KafkaListenerIT {
     void shouldCancelALongPollWhoseClientHasGone(boolean tls) throws Exception {
         listen(KafkaSecurity.anonymous(tls ? Optional.of(() -> broker) : Optional.empty()));
         Socket socket = tls ? connectWithTls(Optional.empty()) : connect();
-        assertThat(whoAmI(socket)).isEqualTo("anonymous");
+        assertThat(whoAmI(socket)).isEqualTo("ANONYMOUS");
         socket.getOutputStream().write(Frames.join(fake(FETCH, 1), fake(FETCH, 2)));
         until(() -> !fetches.isEmpty());
 

@@ -24,6 +24,7 @@ import io.tidemark.model.ClientUsage;
 import io.tidemark.model.Principal;
 import io.tidemark.model.QuotaEntity;
 import io.tidemark.model.QuotaKey;
+import io.tidemark.server.api.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -200,11 +201,12 @@ final class ThrottlingTest {
     @Test
     void shouldKnowAClientWithoutANameAsKafkaDoes() {
         set(QuotaEntity.ofClient(named("ANONYMOUS"), ABSENT), PRODUCER_BYTE_RATE, 1_000);
-        Throttle connection = connect("anonymous", "");
+        Throttle connection = throttling.open(Caller.ANONYMOUS.clientName(), loop, scheduler::schedule);
 
         connection.produced(2_000);
 
         assertThat(connection.throttleTimeMs(PRODUCE)).isEqualTo(1_000);
+        assertThat(connect("anonymous", "").throttleTimeMs(PRODUCE)).isZero();
     }
 
     @Test

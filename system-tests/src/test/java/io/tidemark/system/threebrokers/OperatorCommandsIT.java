@@ -259,7 +259,7 @@ final class OperatorCommandsIT extends CommandsIT {
                 .containsPattern("producer_byte_rate +10MiB/s +user=app\n")
                 .containsPattern("consumer_byte_rate +2kB/s +user=\\(default\\) client-id=batch\n")
                 .containsPattern("controller_mutation_rate +unlimited +-\n");
-        ok("quota set --user anonymous --client-id open request_percentage=9");
+        ok("quota set --user ANONYMOUS --client-id open request_percentage=9");
         assertThat(ok("quota describe --client-id open")).containsPattern("9% +user=ANONYMOUS client-id=open\n");
         assertThat(ok("quota describe --ip 2001:db8:0::7")).containsPattern("connection_creation_rate +5/s");
         assertThat(run("quota set --user app --ip 192.0.2.7 request_percentage=1")
