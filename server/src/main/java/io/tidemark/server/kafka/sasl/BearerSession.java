@@ -37,9 +37,8 @@ final class BearerSession implements SaslSession {
             return;
         }
         String authorizationId = Optional.ofNullable(header.group("authzid"))
-                .orElse("")
-                .replace("=2C", ",")
-                .replace("=3D", "=");
+                .map(SaslMechanisms::unescape)
+                .orElse("");
         // A token that was read from a file often ends with a line break.
         waiting = verifier.verify(
                 clientHost, token.group("token").strip(), verdict -> result.accept(step(verdict, authorizationId)));

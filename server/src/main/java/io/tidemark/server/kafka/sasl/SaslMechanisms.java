@@ -69,6 +69,11 @@ public final class SaslMechanisms {
                         scram, users, HexFormat.of().formatHex(ScramCredential.randomBytes(randomness))));
     }
 
+    /** Undoes the escapes that RFC 5802 prescribes for a name. */
+    static String unescape(String saslName) {
+        return saslName.replace("=2C", ",").replace("=3D", "=");
+    }
+
     /** For the log. An unknown name is left out: it is unchecked text, and may be a password in the wrong field. */
     static String mismatch(String user, boolean exists) {
         return exists

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.sasl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.model.Principal;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's side of one SCRAM exchange (RFC 5802), without channel binding. Tokens are read as ISO 8859-1, which keeps the bytes
- * that the client signed. A principal has neither "," nor "=", so names need no unescaping.
+ * that the client signed.
  */
 final class ScramSession implements SaslSession {
     private static final Pattern CLIENT_FIRST = Pattern.compile(
@@ -56,8 +57,8 @@ final class ScramSession implements SaslSession {
         if (!message.matches()) {
             return failure("the first message is malformed, or requires channel binding or an extension");
         }
-        String user = message.group("user");
-        if (message.group("authzid") != null && !message.group("authzid").equals(user)) {
+        String user = name(message.group("user"));
+        if (message.group("authzid") != null && !name(message.group("authzid")).equals(user)) {
             return failure("the authorization id differs from the user name");
         }
         if (List.of(String.valueOf(message.group("extensions")).split(",", -1)).contains("tokenauth=true")) {
@@ -85,7 +86,7 @@ final class ScramSession implements SaslSession {
             return failure("the final message has another nonce or header than the first");
         }
         // Looked up again, so that a password that was changed since the challenge no longer works.
-        String user = opening.group("user");
+        String user = name(opening.group("user"));
         StoredUsers known = users.get();
         Optional<ScramCredential> stored = known.credential(user, mechanism);
         ScramCredential credential = stored.orElse(known.decoy(user, mechanism));
@@ -100,6 +101,11 @@ final class ScramSession implements SaslSession {
         }
         String serverFinal = "v=" + base64(mechanism.hmac(credential.serverKey(), signed));
         return new SaslStep.Success(new Principal(user), serverFinal.getBytes(ISO_8859_1));
+    }
+
+    /** A name is sent as UTF-8. */
+    private static String name(String sent) {
+        return SaslMechanisms.unescape(new String(sent.getBytes(ISO_8859_1), UTF_8));
     }
 
     private SaslStep failure(String reason) {

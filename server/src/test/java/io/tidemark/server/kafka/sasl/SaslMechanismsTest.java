@@ -87,16 +87,31 @@ final class SaslMechanismsTest {
             })
     void shouldAcceptAValidProofOnlyWithItsNonceAndHeader(
             String header, String extensions, String last, String expected) {
-        String bare = "n=user,r=" + CLIENT_NONCE + extensions;
+        assertThat(logIn(header, "n=user,r=" + CLIENT_NONCE + extensions, last)).startsWith(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"CN=a,O=b; CN=3Da=2CO=3Db", "a=2Cb; a=3D2Cb", "Jörg 山; Jörg 山", "auth0|abc; auth0|abc"})
+    void shouldFindAUserByItsEscapedName(String name, String sent) {
+        users = users.apply(List.of(create(name, SHORT)), randomness).users();
+        String header = "n,a=" + sent + ",";
+        String binding = Base64.getEncoder().encodeToString(header.getBytes(UTF_8));
+
+        assertThat(logIn(header, "n=" + sent + ",r=" + CLIENT_NONCE, "c=" + binding + ",r=" + NONCE))
+                .startsWith("OK " + name + " v=");
+    }
+
+    /** Sends both messages, the last with the proof for the right password. */
+    private String logIn(String header, String bare, String last) {
         String signed = bare + "," + send(scram, header + bare) + "," + last;
         byte[] proof = SCRAM_SHA_256.hmac(SALTED, "Client Key".getBytes(UTF_8));
         byte[] signature = SCRAM_SHA_256.hmac(SHORT.storedKey(), signed.getBytes(UTF_8));
         for (int i = 0; i < proof.length; i++) {
             proof[i] ^= signature[i];
         }
-
-        assertThat(send(scram, last + ",p=" + Base64.getEncoder().encodeToString(proof)))
-                .startsWith(expected);
+        return send(scram, last + ",p=" + Base64.getEncoder().encodeToString(proof));
     }
 
     @ParameterizedTest
