@@ -9,9 +9,11 @@ import io.tidemark.model.UserChange;
 import io.tidemark.wire.v1.AlterUserRequest;
 import io.tidemark.wire.v1.AlterUserResponse;
 import io.tidemark.wire.v1.DescribeUsersResponse;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Between SASL users and their messages. A malformed message causes an {@link IllegalArgumentException}. */
 public final class UserMapper {
@@ -21,7 +23,8 @@ public final class UserMapper {
         DescribeUsersResponse.Builder response = DescribeUsersResponse.newBuilder();
         for (User user : users) {
             DescribeUsersResponse.User.Builder entry =
-                    response.addUsersBuilder().setName(user.name().name());
+                    user.name().isSimple() ? response.addUsersBuilder() : response.addExtendedUsersBuilder();
+            entry.setName(user.name().name());
             user.iterations().forEach((mechanism, count) -> entry.putIterations(mechanism.saslName(), count));
         }
         return response.build();
@@ -49,9 +52,12 @@ public final class UserMapper {
                 .build();
     }
 
-    /** Leaves out mechanisms that only a newer broker knows. */
+    /** Sorted by name. Leaves out mechanisms that only a newer broker knows. */
     public static List<User> users(DescribeUsersResponse response) {
-        return response.getUsersList().stream().map(UserMapper::user).toList();
+        return Stream.concat(response.getUsersList().stream(), response.getExtendedUsersList().stream())
+                .sorted(Comparator.comparing(DescribeUsersResponse.User::getName))
+                .map(UserMapper::user)
+                .toList();
     }
 
     public static UserChange change(AlterUserRequest request) {
