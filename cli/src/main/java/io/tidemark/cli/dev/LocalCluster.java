@@ -153,9 +153,15 @@ public final class LocalCluster {
         overrides.forEach((key, value) -> settings.put(key, value.replace("{id}", Integer.toString(broker.id))));
         Path brokerDirectory = brokerDirectory(directory, broker.id);
         Files.createDirectories(brokerDirectory);
+        writeSettings(configFile(directory, broker.id), settings);
+    }
+
+    /** The broker reads each value as it is given here, also a regular expression with backslashes. */
+    static void writeSettings(Path file, Map<String, String> settings) throws IOException {
         List<String> lines = new ArrayList<>();
-        settings.forEach((key, value) -> lines.add(key + "=" + value));
-        Files.write(configFile(directory, broker.id), lines);
+        settings.forEach((key, value) -> lines.add(
+                key + "=" + value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r")));
+        Files.write(file, lines);
     }
 
     public String bootstrap() {
