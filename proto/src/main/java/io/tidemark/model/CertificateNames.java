@@ -85,7 +85,10 @@ public record CertificateNames(String rules) {
         Principal mapped = new Principal(parse(rules).stream()
                 .flatMap(rule -> rule.apply(subject.getName()).stream())
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no rule of ssl.principal.mapping.rules matches it")));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        subject.getName().isEmpty()
+                                ? "its subject is empty, and its alternative names give no principal"
+                                : "no rule of ssl.principal.mapping.rules matches it")));
         if (mapped.isBroker()) {
             throw new IllegalArgumentException(
                     "ssl.principal.mapping.rules make " + mapped + " of it, which is reserved for a broker");

@@ -42,6 +42,7 @@ final class CertificateNamesTest {
             RULE:^.*OU=(.*)$/$1/;        CN=Ann,OU=broker-2;     reserved for a broker
             RULE:^CN=(.*?),.*$/$1/;      CN=broker-1,CN=a;       reserved for a broker
             RULE:^CN=(.*),O=Shop$/$1/;   CN=Ann;                 no rule
+            DEFAULT;                     '';                     its subject is empty
             RULE:^CN=(.*)$/$1/;          CN=*;                   a principal is
             RULE:^.*$//;                 CN=Ann;                 a principal is
             DEFAULT,RULE:^CN=(.*)$/$1;   CN=Ann;                 rule 2 is neither

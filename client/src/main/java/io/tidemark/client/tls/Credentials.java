@@ -150,8 +150,8 @@ public final class Credentials {
     }
 
     private static CertificateException refusal(X509Certificate certificate, String why) {
-        return new CertificateException(
-                "the certificate of " + printable(certificate.getSubjectX500Principal()) + " " + why);
+        String subject = printable(certificate.getSubjectX500Principal());
+        return new CertificateException("the certificate " + (subject.isEmpty() ? "" : "of " + subject + " ") + why);
     }
 
     /** Sanitizes untrusted text that goes into logs and onto terminals. */
