@@ -14,6 +14,7 @@ import io.tidemark.model.ScramCredential;
 import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
 import io.tidemark.runtime.SystemRandomness;
+import io.tidemark.text.internal.Escapes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -102,7 +103,9 @@ public final class UserCommand {
                     cluster.ask("cannot change user " + name, admin -> admin.alterUser(change, dryRun.effect()));
             if (result == UserChange.Result.ALREADY_EXISTS) {
                 throw new CommandFailure(
-                        ExitCode.FAILED, "user " + name + " already exists", "tidemark user set-password " + name);
+                        ExitCode.FAILED,
+                        "user " + name + " already exists",
+                        "tidemark user set-password " + Escapes.shellWord(name));
             } else if (result == UserChange.Result.NOT_FOUND) {
                 throw notFound();
             }

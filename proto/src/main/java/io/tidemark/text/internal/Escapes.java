@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Makes text that other users chose safe to show. Escapes are those of JSON. */
+/** Makes text that other users chose safe to show. Escapes are those of JSON, except for a shell. */
 public final class Escapes {
     /** Control characters, line separators, and the marks that reorder text. */
     private static final Pattern UNSAFE =
@@ -14,6 +14,7 @@ public final class Escapes {
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
     private static final Pattern NOT_PRINTABLE_ASCII = Pattern.compile("[^ -~]");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]+");
+    private static final Pattern PLAIN_WORD = Pattern.compile("[a-zA-Z0-9._][a-zA-Z0-9._-]*");
 
     private Escapes() {}
 
@@ -42,6 +43,11 @@ public final class Escapes {
     /** The same JSON in ASCII. */
     public static String asciiJson(String json) {
         return escape(NOT_ASCII, json);
+    }
+
+    /** One argument of a command that the reader may paste into a POSIX shell. */
+    public static String shellWord(String text) {
+        return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private static String escape(Pattern characters, String text) {

@@ -20,4 +20,11 @@ final class EscapesTest {
         assertThat(Escapes.printable(name)).isEqualTo(name);
         assertThat(Escapes.visible(name)).isEqualTo("ä\\u200b");
     }
+
+    @Test
+    void shouldQuoteWhatAShellWouldInterpret() {
+        assertThat(Escapes.shellWord("shop-1.eu")).isEqualTo("shop-1.eu");
+        assertThat(Escapes.shellWord("auth0|abc")).isEqualTo("'auth0|abc'");
+        assertThat(Escapes.shellWord("O'Neil $HOME")).isEqualTo("'O'\\''Neil $HOME'");
+    }
 }

@@ -2,11 +2,11 @@ package io.tidemark.server.txn;
 
 import io.tidemark.model.Finding;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Decides which transactions are hanging: open on this broker, and unknown to all coordinators, so that no timeout will end them. Their
@@ -14,8 +14,6 @@ import java.util.regex.Pattern;
  * a row. Confined to one thread.
  */
 public final class HangingTransactions {
-    private static final Pattern PLAIN_WORD = Pattern.compile("[a-zA-Z0-9._][a-zA-Z0-9._-]*");
-
     private Set<Candidate> unclaimed = new HashSet<>();
 
     /**
@@ -39,7 +37,7 @@ public final class HangingTransactions {
 
         /** @param number of the transaction */
         public static Candidate ofOffset(OpenWrite write, long number, String group, TopicPartition consumed) {
-            String word = PLAIN_WORD.matcher(group).matches() ? group : "'" + group.replace("'", "'\\''") + "'";
+            String word = Escapes.shellWord(group);
             return new Candidate(
                     write,
                     number,
