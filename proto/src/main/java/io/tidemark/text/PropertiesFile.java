@@ -13,6 +13,7 @@ import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -32,6 +33,7 @@ public final class PropertiesFile {
     private static final Pattern LOST_BACKSLASH = Pattern.compile("\\\\(?!u\\p{XDigit}{4})\\w");
     private static final Pattern DRIVE = Pattern.compile("(^|,)\\s*[A-Za-z]:[\\\\/]");
     private static final Pattern SECRET = Pattern.compile("(?is)((password|secret|jaas\\.config)\\s*=).*");
+    private static final Pattern JAAS_ENTRY = Pattern.compile("(?s)(\\w.*;)\\s*+(?:(?:#|//).*+)?");
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
     private final SortedMap<String, String> values = new TreeMap<>();
@@ -114,7 +116,7 @@ public final class PropertiesFile {
             if (key.isEmpty() && written.isEmpty()) {
                 continue;
             }
-            String clean = clean(written);
+            String clean = clean(key, written);
             String name = "\"" + key + "\"";
             boolean isKept = !clean.equals(written) && isValid.test(key, written);
             if (isKept) {
@@ -138,7 +140,12 @@ public final class PropertiesFile {
         }
     }
 
-    private static String clean(String value) {
+    private static String clean(String key, String value) {
+        Matcher entry = JAAS_ENTRY.matcher(value);
+        if (key.endsWith("jaas.config") && entry.matches()) {
+            // Its quotes and its semicolon are syntax.
+            return entry.group(1);
+        }
         String bare = value.replaceFirst("(?s)(^#|\\s(#|//)).*", "").replaceFirst("^" + INVISIBLE + "+", "");
         int end = bare.length();
         while (end > 0 && bare.substring(end - 1, end).matches(INVISIBLE + "|[,;]")) {

@@ -79,8 +79,8 @@ public final class ClientSettings {
     public void load(Path path, Predicate<String> wanted) {
         PropertiesFile file;
         try {
-            // Quotes and trailing comments are never taken as part of a value, not even of a name or a path.
-            file = PropertiesFile.read(path, (name, value) -> false);
+            // Quotes and trailing comments are part of no name or path, but a secret may have any character.
+            file = PropertiesFile.read(path, (name, value) -> name.equals(TokenKeys.SECRET.name()));
         } catch (IOException e) {
             String why = e instanceof NoSuchFileException ? "there is no such file" : e.getMessage();
             throw new UncheckedIOException("cannot read " + path + ": " + why, e);

@@ -212,4 +212,28 @@ final class TokensTest {
         assertThat(failure(Tokens.fromIssuer(ClientCredentials.of(endpoint, "app", "sesame"))))
                 .hasMessageEndingWith("the response is larger than 1048576 bytes");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            clientId="a" clientSecret="b";            |           | a:b
+            clientId='a' clientSecret='b' ; # ours    |           | a:b
+            clientId="a" clientSecret="b #c,'d; //e"; |           | a:b #c,'d; //e
+            clientId="a";                             | 'b #c,"d; | a:'b #c,"d;
+            """)
+    void shouldSendTheSecretOfAFileAsItIsWritten(String options, String secret, String login, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.write(
+                directory.resolve("client.properties"),
+                List.of(
+                        "sasl.oauthbearer.token.endpoint.url=" + endpoint(401, "{}"),
+                        "sasl.oauthbearer.header.urlencode=false",
+                        "sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required \\",
+                        "  " + options,
+                        secret == null ? "" : "sasl.oauthbearer.client.credentials.client.secret=" + secret));
+        ClientSettings settings = new ClientSettings();
+        settings.load(file);
+
+        assertThat(failure(settings.tokenSource().orElseThrow())).hasMessageContaining("401");
+        assertThat(requests).containsExactly(login + " grant_type=client_credentials");
+    }
 }

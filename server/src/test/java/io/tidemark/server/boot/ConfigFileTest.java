@@ -122,4 +122,15 @@ final class ConfigFileTest {
     private static String error(Optional<Path> file) {
         return ((ConfigOutcome.Invalid<BrokerConfig>) ConfigFile.readAgain(file)).message();
     }
+
+    @Test
+    void shouldTakeKafkasLoginModuleWithItsSemicolon() throws Exception {
+        Files.writeString(
+                file,
+                REQUIRED
+                        + "sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ;");
+
+        assertThat(ConfigFile.read(file, warnings::add).brokerId()).isOne();
+        assertThat(warnings).anyMatch(each -> each.contains("\"sasl.jaas.config\" has no effect"));
+    }
 }
