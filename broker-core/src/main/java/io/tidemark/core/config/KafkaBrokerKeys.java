@@ -48,7 +48,7 @@ final class KafkaBrokerKeys {
 
     /** Kafka's own classes for tokens, whose work is built in. */
     private static final String KAFKAS_OAUTH = "org\\.apache\\.kafka\\.common\\.security\\.oauthbearer\\."
-            + "((secured\\.)?OAuthBearerValidatorCallbackHandler|OAuthBearerLoginModule\\s[^;]*;)";
+            + "((secured\\.)?OAuthBearerValidatorCallbackHandler|(Default|Broker)JwtValidator|OAuthBearerLoginModule\\s[^;]*;)";
 
     private static final String KRAFT = "there is no KRaft mode; use zookeeper.connect";
     private static final String ACLS = "use acl.enable=true and \"tidemark acl\"";
@@ -99,6 +99,7 @@ final class KafkaBrokerKeys {
                 "principal.builder.class sasl.kerberos.principal.to.local.rules");
         refused("", USERS, "sasl.kerberos.service.name delegation.token.secret.key delegation.token.master.key");
         refused(KAFKAS_OAUTH, USERS + "; for tokens, " + TOKENS, "sasl.jaas.config sasl.server.callback.handler.class");
+        refused(KAFKAS_OAUTH, TOKENS, "sasl.oauthbearer.jwt.validator.class");
         refused("false", "use zookeeper.digest.file", "zookeeper.set.acl");
         refused("false", ZOOKEEPER_TLS, "zookeeper.ssl.client.enable");
         refused("false", "revocation is not checked", "zookeeper.ssl.crl.enable zookeeper.ssl.ocsp.enable");
@@ -165,7 +166,7 @@ final class KafkaBrokerKeys {
                 replication.quota.window.num replication.quota.window.size.seconds alter.log.dirs.replication.quota.window.num
                 alter.log.dirs.replication.quota.window.size.seconds""");
         ignored("ACLs decide what a token's principal may do", "sasl.oauthbearer.scope.claim.name");
-        ignored("brokers need no token", "sasl.oauthbearer.token.endpoint.url");
+        ignored("brokers need no token", "sasl.oauthbearer.token.endpoint.url sasl.oauthbearer.jwt.retriever.class");
         ignored("there is no Kerberos or delegation token", """
                 sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter
                 sasl.kerberos.ticket.renew.window.factor

@@ -54,8 +54,10 @@ final class KafkaFileTest {
                         table.contains(name) != BrokerKeys.ALL.find(name).isPresent());
         assertThat(table)
                 .filteredOn(name -> !keys.containsKey(name) && !name.matches(".*\\*|confluent\\..*"))
-                .as("those that Kafka 3.0 removed")
+                .as("those that Kafka 3.0 removed, and those of KIP-1139")
                 .containsExactlyInAnyOrder(
+                        "sasl.oauthbearer.jwt.retriever.class",
+                        "sasl.oauthbearer.jwt.validator.class",
                         "quota.producer.default",
                         "quota.consumer.default",
                         "port",

@@ -29,6 +29,7 @@ final class SaslKeysTest {
     void shouldTakeTheSettingsOfAKafkaBroker() {
         file.put("sasl.server.callback.handler.class", KAFKAS + "OAuthBearerValidatorCallbackHandler");
         file.put("sasl.jaas.config", KAFKAS + "OAuthBearerLoginModule required ;");
+        file.put("sasl.oauthbearer.jwt.validator.class", KAFKAS + "BrokerJwtValidator");
         file.put("connections.max.reauth.ms", "1h");
 
         ConfigOutcome<BrokerConfig> outcome = BrokerConfig.parse(file);
@@ -57,6 +58,7 @@ final class SaslKeysTest {
             sasl.oauthbearer.expected.issuer   | ''                         | needs sasl.oauthbearer.expected.issuer
             sasl.oauthbearer.expected.audience | ''                         | needs sasl.oauthbearer.expected.audience
             sasl.server.callback.handler.class | com.example.SesameVerifier | sasl.oauthbearer.jwks.endpoint.url
+            sasl.oauthbearer.jwt.validator.class | com.example.SesameVerifier | ignoring it would not be safe
             """)
     void shouldRefuseWhatWouldAcceptTheWrongTokens(String key, String value, String message) {
         file.put(key, value);

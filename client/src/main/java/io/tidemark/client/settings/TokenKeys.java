@@ -48,7 +48,16 @@ final class TokenKeys {
             new Key<>(
                     "sasl.login.callback.handler.class",
                     "Kafka's OAuthBearerLoginCallbackHandler; pass code of your own to tokens(...)",
-                    text -> Key.matching(text, KAFKAS + "(secured\\.)?OAuthBearerLoginCallbackHandler")));
+                    text -> Key.matching(text, KAFKAS + "(secured\\.)?OAuthBearerLoginCallbackHandler")),
+            new Key<>(
+                    "sasl.oauthbearer.jwt.retriever.class",
+                    "Kafka's DefaultJwtRetriever, ClientCredentialsJwtRetriever or FileJwtRetriever;"
+                            + " pass tokens of another grant to tokens(...)",
+                    text -> Key.matching(text, KAFKAS + "(Default|ClientCredentials|File)JwtRetriever")),
+            new Key<>(
+                    "sasl.oauthbearer.jwt.validator.class",
+                    "Kafka's DefaultJwtValidator or ClientJwtValidator",
+                    text -> Key.matching(text, KAFKAS + "(Default|Client)JwtValidator")));
 
     private TokenKeys() {}
 

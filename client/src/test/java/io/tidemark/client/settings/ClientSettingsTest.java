@@ -114,6 +114,7 @@ final class ClientSettingsTest {
             linger.s=1 | did you mean "linger.ms", in milliseconds?
             MIIEsesame0BAQEFAASC= | unknown setting; docs/client.md lists all settings
             sasl.jaas.config=sesame | only the Kafka listener takes passwords
+            sasl.oauthbearer.jwt.retriever.class=org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever | another grant
             sasl.mechanism=PLAIN | expected OAUTHBEARER
             sasl.kerberos.service.name=sesame | unsupported setting "sasl.kerberos.service.name": only the Kafka listener
             security.protocol=TLS | expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL
@@ -171,5 +172,15 @@ final class ClientSettingsTest {
                 .contains(Key.ALL.stream().map(key -> "`" + key.name() + "`").toList());
         assertThat(Files.readString(Path.of("..", "docs", "oauth.md")))
                 .contains(TokenKeys.ALL.stream().map(Key::name).toList());
+    }
+
+    @Test
+    void shouldTakeKafkasOwnRetrieverAndValidator() {
+        String kafkas = ".class=org.apache.kafka.common.security.oauthbearer.";
+        ClientSettings settings = with("sasl.oauthbearer.token.endpoint.url=file:/token"
+                + " sasl.oauthbearer.jwt.retriever" + kafkas + "FileJwtRetriever"
+                + " sasl.oauthbearer.jwt.validator" + kafkas + "ClientJwtValidator");
+
+        assertThat(settings.tokenSource().orElseThrow()).hasToString("the token file /token");
     }
 }
