@@ -183,7 +183,11 @@ final class KafkaKeys {
                 .orElseThrow(() -> new IllegalArgumentException("expected the protocol " + PROTOCOLS));
     }
 
+    /** Strimzi writes an empty list, and gives each listener its own. */
     private static List<String> mechanisms(String text) {
+        if (text.isEmpty()) {
+            return List.of();
+        }
         List<String> names =
                 Arrays.stream(text.split(",", -1)).map(String::trim).distinct().toList();
         if (!MECHANISMS.containsAll(names)) {

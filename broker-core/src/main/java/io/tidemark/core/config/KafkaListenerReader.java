@@ -29,6 +29,10 @@ final class KafkaListenerReader {
     KafkaListenerConfig read(Listener address) {
         ClientAuth clientAuth = clientAuth();
         List<String> mechanisms = protocol.usesSasl() ? values.value(KafkaKeys.SASL_MECHANISMS) : List.of();
+        require(
+                !protocol.usesSasl() || !mechanisms.isEmpty(),
+                KafkaKeys.SASL_MECHANISMS,
+                "a mechanism for " + name + ", or " + key(KafkaKeys.SASL_MECHANISMS));
         KafkaListenerConfig listener = new KafkaListenerConfig(
                 name,
                 address,

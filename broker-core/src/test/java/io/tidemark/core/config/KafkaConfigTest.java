@@ -68,7 +68,7 @@ final class KafkaConfigTest {
                 "kafka.listeners=SSL://h:1 kafka.security.protocol=SASL_SSL | the same protocol",
                 "kafka.listeners=SASL_PLAINTEXT://h:1 sasl.enabled.mechanisms=PLAIN | sasl.plain.allow.plaintext",
                 "sasl.enabled.mechanisms=GSSAPI | one or more of PLAIN",
-                "sasl.enabled.mechanisms= | one or more of PLAIN",
+                "kafka.listeners=SASL_PLAINTEXT://h:1 sasl.enabled.mechanisms= | needs a mechanism for SASL_PLAINTEXT",
                 MTLS + "kafka.listeners=a_b:1 | TLS cannot verify",
                 MTLS + "kafka.listeners=PLAINTEXT://localhost:1 | bypass authentication",
                 "acl.enable=true kafka.listeners=SASL_PLAINTEXT://h:1 | needs security.protocol=mtls"
@@ -76,5 +76,15 @@ final class KafkaConfigTest {
     void shouldRefuse(String settings, String reason) {
         assertThat(((ConfigOutcome.Invalid<BrokerConfig>) parse(settings)).message())
                 .contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kafka.listeners=localhost:1, []",
+        "kafka.listeners=SASL_PLAINTEXT://h:1 listener.name.sasl_plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512, [SCRAM-SHA-512]"
+    })
+    void shouldTakeAnEmptyListOfMechanismsThatNoListenerUses(String settings, String mechanisms) {
+        assertThat(valid("sasl.enabled.mechanisms= " + settings).saslMechanisms())
+                .hasToString(mechanisms);
     }
 }
