@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -18,8 +19,16 @@ final class Addresses {
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern NUMERIC = Pattern.compile("[\\d.]+");
 
-    /** The keys of one listener, and their values. */
-    private record Keys(ConfigKey<?> bind, ConfigKey<?> advertised, Listener values) {}
+    /**
+     * The keys of one listener, and their values.
+     *
+     * @param name empty unless other listeners have the same keys
+     */
+    private record Keys(ConfigKey<?> bind, ConfigKey<?> advertised, Listener values, String name) {
+        String show(ConfigKey<?> key) {
+            return (name.isEmpty() ? "" : name + " of ") + "\"" + key + "\"";
+        }
+    }
 
     private final Config config;
     private final List<String> errors;
@@ -36,10 +45,9 @@ final class Addresses {
                 addresses.keys(BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS),
                 addresses.keys(BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS),
                 addresses.keys(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS)));
-        KafkaKeys.listeners(config)
-                .values()
-                .forEach(listener ->
-                        listeners.add(new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, listener)));
+        Map<String, Listener> kafka = KafkaKeys.listeners(config);
+        kafka.forEach((name, listener) -> listeners.add(
+                new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, listener, kafka.size() > 1 ? name : "")));
         for (int i = 0; i < listeners.size(); i++) {
             Keys listener = listeners.get(i);
             addresses.checkListener(listener);
@@ -54,7 +62,7 @@ final class Addresses {
     }
 
     private Keys keys(ConfigKey<Endpoint> bind, ConfigKey<Optional<Endpoint>> advertised) {
-        return new Keys(bind, advertised, new Listener(config.value(bind), config.value(advertised)));
+        return new Keys(bind, advertised, new Listener(config.value(bind), config.value(advertised)), "");
     }
 
     private void checkListener(Keys keys) {
@@ -64,11 +72,12 @@ final class Addresses {
         if (advertised.isPresent()) {
             checkHost(keys.advertised(), advertised.get().host());
             if (isWildcard(advertised.get()) || advertised.get().port() == 0) {
-                errors.add("\"" + keys.advertised() + "\" must name one address and a port that others can connect to");
+                errors.add(
+                        keys.show(keys.advertised()) + " must name one address and a port that others can connect to");
             }
         } else if (isWildcard(bind)) {
-            errors.add(
-                    "\"" + keys.advertised() + "\" is needed because \"" + keys.bind() + "\" listens at all addresses");
+            errors.add("\"" + keys.advertised() + "\" is needed because " + keys.show(keys.bind())
+                    + " listens at all addresses");
         }
     }
 
@@ -76,15 +85,16 @@ final class Addresses {
         Endpoint bind = one.values().bind();
         Endpoint otherBind = other.values().bind();
         Endpoint advertised = one.values().advertised().orElse(bind);
+        String binds = one.show(one.bind()) + " and " + other.show(other.bind());
         boolean samePort = bind.port() != 0 && bind.port() == otherBind.port();
         if (samePort && bind.equals(otherBind)) {
-            errors.add("\"" + one.bind() + "\" and \"" + other.bind() + "\" are both " + bind);
+            errors.add(binds + " are both " + bind);
         } else if (samePort && (isWildcard(bind) || isWildcard(otherBind))) {
-            errors.add("\"" + one.bind() + "\" and \"" + other.bind() + "\" both need port " + bind.port()
-                    + ", and one listens at all addresses");
+            errors.add(binds + " both need port " + bind.port() + ", and one listens at all addresses");
         } else if (advertised.port() != 0
                 && advertised.equals(other.values().advertised().orElse(otherBind))) {
-            errors.add("\"" + one.advertised() + "\" and \"" + other.advertised() + "\" are both " + advertised);
+            errors.add(
+                    one.show(one.advertised()) + " and " + other.show(other.advertised()) + " are both " + advertised);
         }
     }
 

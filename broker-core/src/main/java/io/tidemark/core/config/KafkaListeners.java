@@ -28,7 +28,6 @@ final class KafkaListeners {
     private static final String CONTROLLERS = "controller.listener.names";
     private static final String PEER = "peer.listeners";
     private static final String GRPC = "client";
-    private static final String ANY = "0.0.0.0";
 
     /** Brokers on one host usually have consecutive ports, or ports that are 10,000 apart. */
     private static final int PORT_STEP = 1_000;
@@ -259,7 +258,7 @@ final class KafkaListeners {
     /** As in Kafka, a listener at all addresses is advertised under the host's name. */
     private Listener listener(Endpoint bind, Optional<Endpoint> advertised) {
         Endpoint address = advertised.orElse(bind);
-        Optional<String> name = address.host().equals(ANY) ? hostName.get() : Optional.empty();
+        Optional<String> name = Addresses.isWildcard(address) ? hostName.get() : Optional.empty();
         return new Listener(
                 bind, name.map(host -> new Endpoint(host, address.port())).or(() -> advertised));
     }

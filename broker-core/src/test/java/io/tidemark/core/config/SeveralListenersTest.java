@@ -159,6 +159,8 @@ final class SeveralListenersTest {
             listener.security.protocol.map=Out:ssl | KAFKA/SASL_SSL/NONE/h:1 OUT/SSL/REQUIRED/a:3 |
             listeners=PLAINTEXT://10.0.0.1:1,SASL_SSL://:2 listener.name.sasl_ssl.tls.cert.file=c \
             | SASL_SSL/SASL_SSL/NONE/me:2 PLAINTEXT/PLAINTEXT/NONE/10.0.0.1:1 | also opens 10.0.0.1:1002
+            MTLS listeners=SSL://[::]:1,SASL_SSL://[::]:2 inter.broker.listener.name=SSL \
+            | SASL_SSL/SASL_SSL/NONE/me:2 SSL/SSL/REQUIRED/me:1 | also opens
             ACLS listeners=PLAINTEXT://h:1,SSL://h:2 | SSL/SSL/REQUIRED/h:2 | PLAINTEXT is for brokers alone
             ACLS listeners=PLAINTEXT://h:1,SSL://h:2 peer.listeners=peer://h:3 | SSL/SSL/REQUIRED/h:2 PLAINTEXT/PLAINTEXT/NONE/h:1 | ANONYMOUS
             listeners=PLAINTEXT://h:1,B://h:2 listener.security.protocol.map=B:PLAINTEXT peer.listeners=peer://h:1 \
@@ -191,7 +193,7 @@ final class SeveralListenersTest {
             MTLS TWO listener.name.sasl_ssl.sasl.enabled.mechanisms=OAUTHBEARER | unsigned tokens are never accepted
             MTLS TWO kafka.security.protocol=SASL_SSL               | must name the same protocol
             MTLS TWO kafka.advertised.listeners=h:3                 | to have the listener KAFKA
-            MTLS TWO kafka.advertised.listeners=SSL://a:1,SASL_SSL://a:1 | are both a:1
+            MTLS TWO kafka.advertised.listeners=SSL://a:1,SASL_SSL://a:1 | SASL_SSL of "kafka.advertised.listeners" and SSL of "kafka.advertised.listeners" are both a:1
             MTLS kafka.listeners=SSL://h:1,ssl://h:2                | SSL occurs twice
             MTLS kafka.listeners=SSL://h:1,h:2                      | a NAME:// for each address but the first
             MTLS kafka.listeners=SSL://h:1,SASL_SSL://h:1           | are both h:1
@@ -202,6 +204,8 @@ final class SeveralListenersTest {
             kafka.listeners=SSL://h:1 listener.name.ssl.tls.cert.file=c ssl.client.auth=required | needs tls.ca.file
             listeners=PLAINTEXT://:1,SSL://:2 listener.name.ssl.tls.cert.file=c | SSL protects only the Kafka listener
             listeners=PLAINTEXT://h:1,SASL_PLAINTEXT://h:2          | SASL protects only the Kafka listener
+            MTLS listeners=SSL://h:1001,SASL_SSL://h:1 inter.broker.listener.name=SSL \
+            | SSL of "kafka.listeners" (from "listeners") and "listeners" are both h:1001
             listeners=C://h:1 controller.listener.names=C           | besides those of controllers
             """)
     void shouldRefuse(String settings, String error) throws IOException {
