@@ -12,7 +12,9 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -162,8 +164,26 @@ public final class Credentials {
 
     private static List<X509Certificate> chainIn(TlsFiles files) throws IOException {
         return files.certificate().isPresent()
-                ? Pem.certificates(files.certificate().get())
+                ? linked(Pem.certificates(files.certificate().get()))
                 : List.of();
+    }
+
+    /**
+     * The first certificate, then the issuer of each. Java's key stores refuse any other list, but bundles often repeat a certificate,
+     * have the root before an intermediate one, or include another CA.
+     */
+    private static List<X509Certificate> linked(List<X509Certificate> bundle) {
+        List<X509Certificate> chain = new ArrayList<>();
+        Optional<X509Certificate> next = bundle.stream().findFirst();
+        while (next.isPresent()) {
+            X509Certificate last = next.get();
+            chain.add(last);
+            next = bundle.stream()
+                    .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+                    .filter(each -> !chain.contains(each))
+                    .findFirst();
+        }
+        return List.copyOf(chain);
     }
 
     private static X509ExtendedTrustManager trustIn(List<X509Certificate> authorities) throws IOException {

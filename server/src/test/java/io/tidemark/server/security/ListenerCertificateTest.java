@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.certificates.TestAuthority;
 import io.tidemark.client.tls.Credentials;
+import io.tidemark.client.tls.TrialHandshake;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TlsFiles;
 import java.io.IOException;
@@ -45,5 +46,27 @@ final class ListenerCertificateTest {
         }
         assertThatThrownBy(() -> BrokerCredentials.ofListener(TlsFiles.of(clientsCa, file), "OUT", ADVERTISED))
                 .hasMessageContainingAll("listener OUT", "expired");
+    }
+
+    @Test
+    void shouldServeABundleWithARepeatedCertificateAndAnUnrelatedOne(@TempDir Path directory) throws Exception {
+        TestAuthority issuer = TestAuthority.in(directory.resolve("issuer"));
+        Path file = issuer.run(1, "zookeeper", "1", "example.net");
+        TlsFiles files = TlsFiles.of(issuer.ca(), file);
+        Credentials plain = Credentials.read(files);
+        String own = Files.readString(file);
+        Files.writeString(
+                file,
+                own
+                        + own.substring(own.indexOf("-----BEGIN CERTIFICATE"))
+                        + Files.readString(issuer.client("other")).replaceFirst("(?s).*END PRIVATE KEY-+", "")
+                        + Files.readString(issuer.ca()));
+
+        Credentials bundle =
+                BrokerCredentials.ofListener(files, "OUT", ADVERTISED).get();
+
+        assertThat(bundle.chain())
+                .containsExactly(plain.chain().get(0), plain.authorities().get(0));
+        TrialHandshake.verifyServer(bundle, ADVERTISED);
     }
 }
