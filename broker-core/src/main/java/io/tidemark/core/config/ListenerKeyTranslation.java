@@ -50,6 +50,13 @@ final class ListenerKeyTranslation {
                 .equals(Optional.of(SecurityKeys.CERT_FILE.name()));
     }
 
+    /** Whether that key names a listener's store, which Kafka reloads when the key is set at run time. */
+    static boolean isStore(String name) {
+        return ListenerKeys.split(name)
+                .filter(parts -> STORES.containsKey(parts.key()))
+                .isPresent();
+    }
+
     Rule rule(String name, String text) {
         Optional<Parts> split = ListenerKeys.split(name);
         if (text.isBlank()) {

@@ -42,6 +42,10 @@ public final class LiveConfig {
 
     /** Why the key cannot be overridden for a broker, or for {@link BrokerPolicy#CLUSTER}; empty if it can. */
     public static Optional<String> keyRefusal(int brokerId, String key) {
+        if (ListenerKeyTranslation.isStore(key)) {
+            return Optional.of("\"" + key + "\" can be set only in the broker's file. To renew a certificate,"
+                    + " replace the PEM file: the broker reloads it by itself");
+        }
         if (scope(key) == Source.FILE) {
             return ListenerKeys.definition(List.of(key))
                     .unknown(key)

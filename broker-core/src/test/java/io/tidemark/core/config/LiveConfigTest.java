@@ -34,4 +34,11 @@ final class LiveConfigTest {
                 .flatMap(entry -> entry.values().values())
                 .containsExactly("1", "2", "3", "4", "604800000");
     }
+
+    @Test
+    void shouldSayHowToRenewAListenersCertificate() {
+        assertThat(LiveConfig.keyRefusal(1, "listener.name.external.ssl.keystore.location")
+                        .orElseThrow())
+                .contains("replace the PEM file");
+    }
 }
