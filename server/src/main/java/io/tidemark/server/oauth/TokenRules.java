@@ -1,6 +1,7 @@
 package io.tidemark.server.oauth;
 
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
@@ -10,13 +11,16 @@ import io.tidemark.model.Principal;
 import io.tidemark.text.internal.Escapes;
 import java.text.ParseException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Judges a token by its claims and by the keys at hand (RFC 7519, RFC 8725). Pure. */
 final class TokenRules {
     private static final int MAX_QUOTED = 120;
+    private static final String MALFORMED = "the token is not a well-formed JWT";
 
     /** The end of the year 9999. Later times count as this one, so that no sum overflows. */
     private static final long LATEST_MS = 253_402_300_799_000L;
@@ -35,16 +39,23 @@ final class TokenRules {
             return refused("the token is larger than " + TokenVerifier.MAX_TOKEN_BYTES + " bytes");
         }
         JWT parsed;
-        JWTClaimsSet claims;
         try {
             parsed = JWTParser.parse(token);
-            claims = parsed.getJWTClaimsSet();
         } catch (ParseException | RuntimeException e) {
             // The parser's message can quote the token, and some malformed headers make it throw unchecked exceptions.
-            return refused("the token is not a well-formed JWT");
+            return refused(MALFORMED);
         }
         if (!(parsed instanceof SignedJWT signed)) {
             return refused("the token is not signed");
+        }
+        JWTClaimsSet claims;
+        try {
+            claims = signed.getJWTClaimsSet();
+        } catch (ParseException | RuntimeException e) {
+            return refused(MALFORMED
+                    + mistypedClaim(signed)
+                            .map(name -> ": its claim " + quoted(name) + " is not of the type that RFC 7519 gives it")
+                            .orElse(""));
         }
         JWSAlgorithm algorithm = signed.getHeader().getAlgorithm();
         if (!KeySet.supports(algorithm)) {
@@ -64,6 +75,23 @@ final class TokenRules {
         }
         String why = "the token is signed by no key that the broker has from the issuer; its key id is " + quoted(id);
         return new Outcome(keys.isCurrent() ? new TokenVerdict.Refused(why) : undecided(why), true);
+    }
+
+    private static Optional<String> mistypedClaim(SignedJWT token) {
+        Map<String, Object> claims;
+        try {
+            claims = JSONObjectUtils.parse(token.getPayload().toString());
+        } catch (ParseException | RuntimeException e) {
+            return Optional.empty();
+        }
+        for (Map.Entry<String, Object> claim : claims.entrySet()) {
+            try {
+                JWTClaimsSet.parse(Collections.singletonMap(claim.getKey(), claim.getValue()));
+            } catch (ParseException | RuntimeException e) {
+                return Optional.of(claim.getKey());
+            }
+        }
+        return Optional.empty();
     }
 
     private static TokenVerdict undecided(String why) {

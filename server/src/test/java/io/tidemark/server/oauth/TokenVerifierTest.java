@@ -130,7 +130,8 @@ final class TokenVerifierTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             exp | ''         | no time of expiry
-            exp | "soon"     | not a well-formed JWT
+            exp | "soon"     | not a well-formed JWT: its claim "exp" is not of the type
+            jti | 5          | its claim "jti" is not of the type
             nbf | 1800000031 | not valid before
             iss | ''         | issuer (none)
             aud | ''         | audience "[]"
