@@ -186,6 +186,8 @@ final class SecurityIT {
                     "DeleteOffsets",
                     "DescribeGroup",
                     "DeleteGroup",
+                    "DescribeGroupSettings",
+                    "AlterGroupSettings",
                     "DescribeLag" -> "group: 'secret'";
             case "Heartbeat" -> "group: 'secret' member_id: 'm'";
             case "FindTransactionCoordinator", "InitTransactions", "DescribeTransaction" ->
