@@ -46,7 +46,7 @@ final class TransactionRunTest {
     @CsvSource({
         "STABLE_WHEN_MARKER_COMMITTED, CommittedReads, 1",
         "MARKER_APPLIED_ONCE, FencedEnds, 62",
-        "MARKERS_AFTER_DECISION, WholeTransactions, 20",
+        "MARKERS_AFTER_DECISION, WholeTransactions, 221",
         "LOAD_RESUMES_MARKERS, TransactionsSettle, 1",
         "OFFSETS_PENDING_UNTIL_MARKER, OffsetsWithCommit, 1"
     })
