@@ -72,6 +72,8 @@ final class KafkaGroupsIT {
             LOADERS.put(version, Clients.loader(version));
         }
         Map<String, String> settings = new HashMap<>(Map.of(
+                // Or a client that outlives a deleted topic may create it before the test does.
+                "auto.create.topics.enable", "false",
                 "offsets.topic.num.partitions", "3",
                 "transaction.state.log.num.partitions", "3",
                 "group.initial.rebalance.delay.ms", "0",
