@@ -26,6 +26,7 @@ final class ChannelTransport implements Transport {
     private static final int MIN_UNCOPIED_BYTES = 8 << 10;
 
     private final Channel channel;
+    private final String host;
     private final OpenConnections.Connection admitted;
     private final IntConsumer onSent;
     private final boolean sendsFiles;
@@ -36,6 +37,9 @@ final class ChannelTransport implements Transport {
 
     ChannelTransport(Channel channel, IntConsumer onSent) {
         this.channel = channel;
+        this.host = channel.remoteAddress() instanceof InetSocketAddress address
+                ? address.getAddress().getHostAddress()
+                : "";
         this.admitted = Admission.of(channel);
         this.onSent = onSent;
         this.sendsFiles = channel instanceof SocketChannel && channel.pipeline().get(SslHandler.class) == null;
@@ -69,9 +73,7 @@ final class ChannelTransport implements Transport {
 
     @Override
     public String host() {
-        return channel.remoteAddress() instanceof InetSocketAddress address
-                ? address.getAddress().getHostAddress()
-                : "";
+        return host;
     }
 
     @Override
