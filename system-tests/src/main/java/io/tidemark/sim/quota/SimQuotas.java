@@ -135,9 +135,12 @@ public final class SimQuotas {
         List<QuotaChange> changes = new ArrayList<>();
         for (QuotaStep.Scope scope : QuotaStep.Scope.values()) {
             changes.add(new QuotaChange(
-                    entityOf(scope), Map.of(), Set.of(QuotaKey.PRODUCER_BYTE_RATE, QuotaKey.CONSUMER_BYTE_RATE)));
+                    entityOf(scope),
+                    new TreeMap<>(),
+                    EnumSet.of(QuotaKey.PRODUCER_BYTE_RATE, QuotaKey.CONSUMER_BYTE_RATE)));
         }
-        wanted.forEach(quota -> changes.add(new QuotaChange(quota.entity(), quota.values(), Set.of())));
+        wanted.forEach(
+                quota -> changes.add(new QuotaChange(quota.entity(), quota.values(), EnumSet.noneOf(QuotaKey.class))));
         List<SimHost> brokers = listening().toList();
         SimHost broker = brokers.get(attempts++ % brokers.size());
         watcherOf(broker)

@@ -39,9 +39,9 @@ final class QuotaRunTest {
         assertThat(new SimRun(plan, Trace.lastLines(1)).run()).isEqualTo(run(plan));
     }
 
-    // Q1. Fails if: QuotaCheck lets a new connection start without debt
     @Test
     void shouldFindAPlantedFault() {
+        // Q1. Fails if: QuotaCheck lets a new connection start without debt
         long seed = withQuotas(Mix.ORDINARY.with(SafetyRules.without(SafetyRule.DEBT_OUTLIVES_CONNECTION)))
                 .filter(plan -> run(plan).violated().equals(Optional.of("WithinQuota")))
                 .findFirst()
