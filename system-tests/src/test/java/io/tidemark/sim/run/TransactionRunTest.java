@@ -45,7 +45,7 @@ final class TransactionRunTest {
     @ParameterizedTest
     @CsvSource({
         "STABLE_WHEN_MARKER_COMMITTED, CommittedReads, 1",
-        "MARKER_APPLIED_ONCE, FencedEnds, 62",
+        "MARKER_APPLIED_ONCE, FencedEnds, 147",
         "MARKERS_AFTER_DECISION, WholeTransactions, 221",
         "LOAD_RESUMES_MARKERS, TransactionsSettle, 1",
         "OFFSETS_PENDING_UNTIL_MARKER, OffsetsWithCommit, 1"
