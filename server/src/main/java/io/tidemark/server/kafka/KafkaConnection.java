@@ -392,7 +392,7 @@ final class KafkaConnection {
         Caller known = login.caller();
         Caller caller = known == null
                 ? null
-                : throttle.charged(identified(known))
+                : throttle.charged(known)
                         .calling(api.name(), context.disconnects().auditor());
         Slot<R> slot =
                 new Slot<>(this, api, version, caller, encoder, context.meters().of("Kafka" + api.name()));

@@ -59,10 +59,13 @@ final class ThrottleWait {
     private final KafkaConnection connection;
     private final Throttling throttling;
     private @Nullable Throttle throttle;
+    private @Nullable Charged charged;
     private boolean isWaiting;
 
     /** Since when the client's requests have queued behind waits; empty once all that it sent have started. */
     private OptionalLong backlogSinceNs = OptionalLong.empty();
+
+    private record Charged(Caller loggedIn, Caller caller) {}
 
     ThrottleWait(KafkaConnection connection, Throttling throttling) {
         this.connection = connection;
@@ -79,9 +82,17 @@ final class ThrottleWait {
         return KINDS.getOrDefault(apiKey, Kind.OTHER);
     }
 
-    /** The caller of a request, with the connection's throttle. */
-    Caller charged(Caller caller) {
-        return caller.throttledBy(throttleOf(caller));
+    /** The caller of a request, identified and with the connection's throttle. It changes only with a login or a client id. */
+    Caller charged(Caller loggedIn) {
+        Charged last = charged;
+        if (last == null
+                || !last.loggedIn.equals(loggedIn)
+                || !last.caller.clientId().equals(connection.clientId())) {
+            Caller caller = connection.identified(loggedIn);
+            last = new Charged(loggedIn, caller.throttledBy(throttleOf(caller)));
+            charged = last;
+        }
+        return last.caller;
     }
 
     /** Whether the request must not start yet. If so, the connection gets an event when it may. */

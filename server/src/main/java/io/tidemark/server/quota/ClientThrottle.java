@@ -30,6 +30,7 @@ final class ClientThrottle implements Throttle {
     private final BiConsumer<Duration, Runnable> later;
     private final AtomicLongArray waitsUntilNs = new AtomicLongArray(Kind.values().length);
     private volatile Quotas quotas;
+    private volatile @Nullable Usage usage;
     private volatile boolean hasWaitedForMemory;
 
     /** The quotas of a client in one table. */
@@ -61,12 +62,14 @@ final class ClientThrottle implements Throttle {
     public void identify(String clientId) {
         if (!clientId.equals(client().clientId())) {
             quotas = Quotas.of(client().withClientId(clientId), broker.table());
+            usage = null;
         }
     }
 
     @Override
     public long waitNs(Kind kind) {
-        if (waitsUntilNs.compareAndSet(kind.ordinal(), BEFORE_FIRST, FREE)) {
+        if (waitsUntilNs.get(kind.ordinal()) == BEFORE_FIRST
+                && waitsUntilNs.compareAndSet(kind.ordinal(), BEFORE_FIRST, FREE)) {
             long nowNs = broker.nowNs();
             eachDebt(kind, nowNs, (reason, debtNs) -> hold(kind, reason, debtNs, nowNs));
         }
@@ -136,7 +139,7 @@ final class ClientThrottle implements Throttle {
 
     private void chargeTime(Kind kind, int requests, long timeNs) {
         long nowNs = broker.nowNs();
-        broker.usageOf(client(), nowNs).handled(requests, timeNs, nowNs);
+        usage(nowNs).handled(requests, timeNs, nowNs);
         charge(kind, QuotaKey.REQUEST_PERCENTAGE, timeNs, nowNs);
         if (kind != Kind.COORDINATION) {
             share(kind, loop.shares(), timeNs + requests * SOCKET_NS_PER_REQUEST, false, nowNs);
@@ -151,7 +154,7 @@ final class ClientThrottle implements Throttle {
     @Override
     public void produced(long bytes) {
         long nowNs = broker.nowNs();
-        broker.usageOf(client(), nowNs).produced(bytes, nowNs);
+        usage(nowNs).produced(bytes, nowNs);
         charge(Kind.PRODUCE, QuotaKey.PRODUCER_BYTE_RATE, bytes, nowNs);
         share(Kind.PRODUCE, loop.shares(), bytes / SOCKET_BYTES_PER_NS, loop.makesWait(), nowNs);
         boolean waited = hasWaitedForMemory;
@@ -178,7 +181,7 @@ final class ClientThrottle implements Throttle {
             return;
         }
         long nowNs = broker.nowNs();
-        broker.usageOf(client(), nowNs).fetched(bytes, nowNs);
+        usage(nowNs).fetched(bytes, nowNs);
         charge(Kind.FETCH, QuotaKey.CONSUMER_BYTE_RATE, bytes, nowNs);
         share(Kind.FETCH, loop.shares(), bytes / SOCKET_BYTES_PER_NS, loop.makesWait(), nowNs);
         share(Kind.FETCH, broker.responseMemory(), bytes, broker.areFetchesQueued(), nowNs);
@@ -221,12 +224,21 @@ final class ClientThrottle implements Throttle {
         long waitNs = Math.min(debtNs, isForTime ? MAX_WAIT_FOR_TIME.toNanos() : MAX_WAIT_NS);
         long beforeNs = waitsUntilNs.getAndUpdate(
                 kind.ordinal(), untilNs -> leftNs(untilNs, nowNs) < waitNs ? nowNs + waitNs : untilNs);
-        broker.usageOf(client(), nowNs).throttled(reason, waitNs, nowNs);
+        usage(nowNs).throttled(reason, waitNs, nowNs);
         broker.countWait(reason, Math.max(0, waitNs - leftNs(beforeNs, nowNs)));
     }
 
     private static long leftNs(long untilNs, long nowNs) {
         return untilNs == FREE || untilNs == BEFORE_FIRST ? 0 : Math.max(0, untilNs - nowNs);
+    }
+
+    private Usage usage(long nowNs) {
+        Usage known = usage;
+        if (known == null || known.isForgotten()) {
+            known = broker.usageOf(client(), nowNs);
+            usage = known;
+        }
+        return known;
     }
 
     private ClientName client() {

@@ -1,9 +1,12 @@
 package io.tidemark.server.quota;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 
 /**
@@ -47,7 +50,7 @@ final class FairShares {
 
     // Guarded by this. Rates are amounts per nanosecond.
     private final Map<ClientName, Tenant> tenants = new HashMap<>();
-    private int clientCount;
+    private final Map<ClientName, Client> clients = new HashMap<>();
     private long periodStartNs;
     private long lastWaitNs;
     private double capacity = UNLIMITED;
@@ -60,7 +63,7 @@ final class FairShares {
     private boolean isDraining;
 
     private static final class Tenant {
-        private final Map<String, Client> clients = new HashMap<>();
+        private final List<Client> clients = new ArrayList<>();
         private double clientShare;
 
         Tenant(double clientShare) {
@@ -68,11 +71,12 @@ final class FairShares {
         }
 
         DoubleStream demands() {
-            return clients.values().stream().mapToDouble(client -> client.wasHeld ? UNLIMITED : client.rate);
+            return clients.stream().mapToDouble(client -> client.wasHeld ? UNLIMITED : client.rate);
         }
     }
 
     private static final class Client {
+        private final Tenant tenant;
         private final Bucket bucket;
         private double rate = Double.NaN;
         private boolean isLight;
@@ -83,7 +87,8 @@ final class FairShares {
         private boolean hasWaited;
         private boolean wasHeld;
 
-        Client(long nowNs) {
+        Client(Tenant tenant, long nowNs) {
+            this.tenant = tenant;
             bucket = new Bucket(BURST_NS, MAX_DEBT_NS, nowNs);
         }
     }
@@ -103,7 +108,7 @@ final class FairShares {
     }
 
     synchronized int clientCount() {
-        return clientCount;
+        return clients.size();
     }
 
     private synchronized long count(ClientName name, long amount, boolean waited, long nowNs) {
@@ -114,34 +119,34 @@ final class FairShares {
         } else if (waited) {
             lastWaitNs = nowNs;
         }
-        long waitNs =
-                charge(clientCount < MAX_CLIENTS || isKnown(name) ? name : ClientName.OTHERS, amount, waited, nowNs);
+        long waitNs = charge(clientOf(name, nowNs), amount, waited, nowNs);
         if (nowNs - periodStartNs >= PERIOD_NS) {
             endPeriod(nowNs);
         }
         return waitNs;
     }
 
-    private boolean isKnown(ClientName name) {
-        Tenant tenant = tenants.get(name.withClientId(""));
-        return tenant != null && tenant.clients.containsKey(name.clientId());
+    private Client clientOf(ClientName name, long nowNs) {
+        Client known = clients.get(name);
+        if (known != null) {
+            return known;
+        }
+        return clients.computeIfAbsent(clients.size() < MAX_CLIENTS ? name : ClientName.OTHERS, counted -> {
+            Tenant tenant = tenants.computeIfAbsent(counted.withClientId(""), unused -> new Tenant(tenantShare));
+            Client client = new Client(tenant, nowNs);
+            tenant.clients.add(client);
+            return client;
+        });
     }
 
-    private long charge(ClientName name, long amount, boolean waited, long nowNs) {
-        Tenant tenant = tenants.computeIfAbsent(name.withClientId(""), unused -> new Tenant(tenantShare));
-        Client client = tenant.clients.get(name.clientId());
-        if (client == null) {
-            client = new Client(nowNs);
-            tenant.clients.put(name.clientId(), client);
-            clientCount++;
-        }
+    private long charge(Client client, long amount, boolean waited, long nowNs) {
         client.amount += amount;
         client.hasWaited |= waited;
         client.lastUseNs = nowNs;
         if (client.isLight || capacity == UNLIMITED) {
             return 0;
         }
-        double costNs = amount / tenant.clientShare;
+        double costNs = amount / client.tenant.clientShare;
         long debtNs = client.bucket.take(costNs, nowNs);
         client.wasHeld |= debtNs > 0;
         // Clients with equal shares would stay in step and come back together, so each is released anywhere in its
@@ -151,7 +156,8 @@ final class FairShares {
     }
 
     private void endPeriod(long nowNs) {
-        Collection<Client> all = forgetIdle(nowNs);
+        forgetIdle(nowNs);
+        Collection<Client> all = clients.values();
         double totalRate = 0;
         for (Client client : all) {
             double rate = (double) client.amount / (nowNs - periodStartNs);
@@ -171,20 +177,15 @@ final class FairShares {
         if (capacity == UNLIMITED && nowNs - lastWaitNs >= CALM_PERIODS * PERIOD_NS) {
             isMeasuring = false;
             tenants.clear();
-            clientCount = 0;
+            clients.clear();
         }
     }
 
-    /** Returns the clients that are left. */
-    private Collection<Client> forgetIdle(long nowNs) {
-        tenants.values()
-                .forEach(tenant -> tenant.clients.values().removeIf(client -> nowNs - client.lastUseNs > MAX_DEBT_NS));
+    private void forgetIdle(long nowNs) {
+        Predicate<Client> isIdle = client -> nowNs - client.lastUseNs > MAX_DEBT_NS;
+        clients.values().removeIf(isIdle);
+        tenants.values().forEach(tenant -> tenant.clients.removeIf(isIdle));
         tenants.values().removeIf(tenant -> tenant.clients.isEmpty());
-        Collection<Client> left = tenants.values().stream()
-                .flatMap(tenant -> tenant.clients.values().stream())
-                .toList();
-        clientCount = left.size();
-        return left;
     }
 
     private void adjust(Collection<Client> all, double totalRate) {
@@ -214,7 +215,7 @@ final class FairShares {
             tenant.clientShare = share(tenantShare, tenant.demands());
             double lightRate =
                     Math.min(LIGHT_PART_OF_SHARE * tenant.clientShare, LIGHT_PART * Math.max(peakRate, totalRate));
-            tenant.clients.values().forEach(client -> client.isLight = !client.wasHeld && client.rate <= lightRate);
+            tenant.clients.forEach(client -> client.isLight = !client.wasHeld && client.rate <= lightRate);
         }
     }
 

@@ -18,6 +18,7 @@ final class Usage {
     private final LongAdder requests = new LongAdder();
     private final LongAdder handlingNs = new LongAdder();
     private volatile Totals newer;
+    private volatile boolean isForgotten;
 
     // Guarded by this.
     private Totals older;
@@ -59,9 +60,19 @@ final class Usage {
         untilNsByReason.put(reason, nowNs + waitNs);
     }
 
-    /** Whether it has neither used anything nor waited for a period or two. */
-    synchronized boolean isIdle(long nowNs) {
+    /** Forgets it if it has neither used anything nor waited for a period or two, and returns whether it is forgotten. */
+    synchronized boolean forgetIfIdle(long nowNs) {
+        isForgotten |= isIdle(nowNs);
+        return isForgotten;
+    }
+
+    private boolean isIdle(long nowNs) {
         return nowNs - newer.atNs() >= 2 * PERIOD_NS && nowNs - throttledUntilNs >= PERIOD_NS;
+    }
+
+    /** If so, a connection that keeps it must ask the table again. */
+    boolean isForgotten() {
+        return isForgotten;
     }
 
     synchronized ClientUsage describe(ClientName client, long nowNs) {

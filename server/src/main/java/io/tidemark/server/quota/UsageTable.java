@@ -22,7 +22,7 @@ final class UsageTable {
 
     /** Also forgets the idle clients. */
     List<ClientUsage> describe(long nowNs) {
-        clients.values().removeIf(usage -> usage.isIdle(nowNs));
+        clients.values().removeIf(usage -> usage.forgetIfIdle(nowNs));
         return clients.entrySet().stream()
                 .map(entry -> entry.getValue().describe(entry.getKey(), nowNs))
                 .toList();
