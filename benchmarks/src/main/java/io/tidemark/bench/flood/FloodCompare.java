@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
         description = "Measures a light client beside a flood, in Kafka and Tidemark in turn.")
 public final class FloodCompare implements Callable<Integer> {
     private static final String TIDEMARK = "tidemark";
+    private static final String CONTROL = "control";
     private static final String BASELINE = "baseline";
     private static final int MIN_BATCH_BYTES = 200;
     private static final int MAX_BATCH_BYTES = 1_000_000;
@@ -41,6 +42,7 @@ public final class FloodCompare implements Callable<Integer> {
     enum Part {
         KAFKA,
         TIDEMARK,
+        CONTROL,
         LONE
     }
 
@@ -54,7 +56,10 @@ public final class FloodCompare implements Callable<Integer> {
             description = "directory for data and results; the results are kept")
     private Path directory = Path.of(".");
 
-    @Option(names = "--parts", split = ",", description = "the light client in either system; the lone client")
+    @Option(
+            names = "--parts",
+            split = ",",
+            description = "the light client in either system, and beside the flood of another cluster; the lone client")
     private List<Part> parts = List.of(Part.values());
 
     @Option(names = "--baseline", description = "another distribution of Tidemark; without it there is no lone client")
@@ -147,8 +152,11 @@ public final class FloodCompare implements Callable<Integer> {
     }
 
     private void measureLightClient(String system) throws Exception {
-        Site site = start(system, distribution);
-        try (LightClient light = site.lightClient()) {
+        // In the control, the light client shares only the machine with the flood.
+        boolean isControl = system.equals(CONTROL);
+        Site site = start(isControl ? TIDEMARK : system, distribution);
+        Site lightSite = isControl ? start(TIDEMARK, distribution) : site;
+        try (LightClient light = lightSite.lightClient()) {
             Duration warmUp = Duration.ofSeconds(warmUpSeconds);
             light.warmUp(warmUp.dividedBy(4));
             site.floodFor(warmUp.dividedBy(2));
@@ -158,6 +166,9 @@ public final class FloodCompare implements Callable<Integer> {
             }
         }
         site.remove();
+        if (isControl) {
+            lightSite.remove();
+        }
     }
 
     private void measureRound(String system, Site site, LightClient light) throws Exception {
