@@ -2,9 +2,7 @@ package io.tidemark.client.admin;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.group.GroupCalls;
-import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.AdminRequests;
-import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
@@ -50,8 +48,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
  * Describes and changes a cluster. Thread-safe. Futures fail with a {@link TidemarkException}.
@@ -73,6 +69,7 @@ public final class Admin implements AutoCloseable {
     private final GroupAdmin groups;
     private final TransactionAdmin transactions;
     private final PendingFutures futures;
+    private final AdminCalls calls;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     private final Runnable releaseRuntime;
@@ -96,10 +93,11 @@ public final class Admin implements AutoCloseable {
                 transport);
         this.brokers = new KnownBrokers(cluster, settings.bootstrap());
         this.futures = new PendingFutures(runtime.loop());
+        this.calls = new AdminCalls(cluster, brokers, futures, timeout);
         this.groups = new GroupAdmin(
                 new CoordinatorCalls(cluster, new GroupCalls(cluster), futures, timeout, this::describeTopic));
         this.transactions = new TransactionAdmin(
-                this,
+                calls,
                 new CoordinatorCalls(
                         cluster, GroupCalls.ofTransactions(cluster), futures, timeout, this::describeTopic));
         runtime.loop().execute(brokers::start);
@@ -117,7 +115,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the cluster's metadata, with all topics. */
     public CompletableFuture<Metadata> describeCluster() {
-        return metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.ALL));
+        return calls.metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.ALL));
     }
 
     /** Returns one broker's view of the cluster, with all topics. Not retried. */
@@ -125,23 +123,28 @@ public final class Admin implements AutoCloseable {
         return futures.start(future -> cluster.at(broker)
                 .metadata(
                         new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.ALL),
-                        reply -> complete(future, reply)));
+                        reply -> AdminCalls.complete(future, reply)));
+    }
+
+    /** Returns the cluster's metadata without topics, which is cheap in a cluster of any size. */
+    public CompletableFuture<Metadata> describeLiveBrokers() {
+        return calls.metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED));
     }
 
     /** Returns the cluster id, without the cost of describing the topics. */
     public CompletableFuture<String> clusterId() {
-        return metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED))
-                .thenApply(Metadata::clusterId);
+        return describeLiveBrokers().thenApply(Metadata::clusterId);
     }
 
     /** Returns the cluster's metadata with one topic. The topic's error code shows whether it exists. */
     public CompletableFuture<Metadata> describeTopic(String topic) {
-        return metadata(new Wire.MetadataCall(List.of(topic), Wire.MetadataCall.Scope.NAMED));
+        return calls.metadata(new Wire.MetadataCall(List.of(topic), Wire.MetadataCall.Scope.NAMED));
     }
 
     /** Creates a topic, and returns its id once the change is durable. */
     public CompletableFuture<String> createTopic(Wire.TopicCreation topic) {
-        return change(AdminRequests.createTopic(topic, cluster.randomness().nextLong()));
+        return calls.change(
+                AdminRequests.createTopic(topic, cluster.randomness().nextLong()));
     }
 
     /**
@@ -152,7 +155,7 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<List<List<Integer>>> addPartitions(
             String topic, int total, List<List<Integer>> assignment, Wire.Effect effect) {
-        return ask(AdminRequests.addPartitions(topic, total, assignment, effect));
+        return calls.ask(AdminRequests.addPartitions(topic, total, assignment, effect));
     }
 
     /** Deletes a topic and its data. Completes with the topic's name once that name can be used again. */
@@ -170,12 +173,12 @@ public final class Admin implements AutoCloseable {
 
     /** As {@link #deleteTopic(String, String)}, optionally as a dry run. */
     public CompletableFuture<String> deleteTopic(String topic, String topicId, Wire.Effect effect) {
-        return change(AdminRequests.deleteTopic(topic, topicId).withEffect(effect));
+        return calls.change(AdminRequests.deleteTopic(topic, topicId).withEffect(effect));
     }
 
     /** Changes a topic's setting overrides. Returns all of its overrides once the change is durable. */
     public CompletableFuture<SortedMap<String, String>> alterTopic(Wire.TopicAlteration topic) {
-        return change(AdminRequests.alterTopic(topic));
+        return calls.change(AdminRequests.alterTopic(topic));
     }
 
     /** Moves a partition's leadership to an in-sync replica, and returns the new leader epoch. */
@@ -185,69 +188,21 @@ public final class Admin implements AutoCloseable {
 
     /** As {@link #transferLeader(TopicPartition, int)}, optionally as a dry run. */
     public CompletableFuture<Integer> transferLeader(TopicPartition partition, int toBroker, Wire.Effect effect) {
-        return change(AdminRequests.transferLeader(partition, toBroker, effect));
+        return calls.change(AdminRequests.transferLeader(partition, toBroker, effect));
     }
 
     /** Elects leaders, and returns a result for each partition, in natural order. Fails if a partition is unknown. */
     public CompletableFuture<List<ElectionResult>> electLeaders(
             ElectionType type, Collection<TopicPartition> partitions, Wire.Effect effect) {
-        return ask(AdminRequests.electLeaders(type, partitions, effect));
+        return calls.ask(AdminRequests.electLeaders(type, partitions, effect));
     }
 
     /** Asks a partition's leader for the offset at a position: the start, the end or a timestamp. */
     public CompletableFuture<Long> listOffset(TopicPartition partition, Wire.LogPosition position) {
-        return atLeader(partition, (leader, answer) -> {
+        return calls.atLeader(partition, (leader, answer) -> {
             Wire.OffsetQuery query = new Wire.OffsetQuery(partition, leader.epoch(), position, leader.topicId());
             var unused = leader.connection().listOffsets(List.of(query), reply -> answer.accept(offset(reply)));
         });
-    }
-
-    /**
-     * Sends an idempotent request to the leader. The leader's errors are retried like other failures, since leadership
-     * may have moved.
-     */
-    <T> CompletableFuture<T> sendToLeader(TopicPartition partition, AdminRequest<?, ?, T> request) {
-        return atLeader(
-                partition,
-                (leader, answer) -> leader.connection()
-                        .group(
-                                request,
-                                reply -> answer.accept(
-                                        reply instanceof Reply.Failure<T> failure
-                                                ? Reply.<T>failed(failure.error(), failure.message())
-                                                : reply)));
-    }
-
-    private record Leader(BrokerConnection connection, int epoch, String topicId) {}
-
-    private <T> CompletableFuture<T> atLeader(TopicPartition partition, BiConsumer<Leader, Consumer<Reply<T>>> call) {
-        Wire.MetadataCall whoLeads = new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED);
-        return attempt(
-                Kind.QUESTION,
-                (broker, answer) -> broker.metadata(
-                        whoLeads,
-                        told -> cluster.loop()
-                                .execute(() -> askLeader(
-                                        Objects.requireNonNullElse(told.orNull(), Metadata.NONE),
-                                        partition,
-                                        call,
-                                        answer))));
-    }
-
-    private <T> void askLeader(
-            Metadata metadata,
-            TopicPartition partition,
-            BiConsumer<Leader, Consumer<Reply<T>>> call,
-            Consumer<Reply<T>> answer) {
-        Metadata.Partition state = metadata.partition(partition);
-        Metadata.Broker leader = state == null ? null : metadata.brokers().get(state.leader());
-        if (state == null || leader == null) {
-            answer.accept(Reply.failed(ErrorCode.LEADER_NOT_AVAILABLE, "no leader of " + partition + " is known"));
-            return;
-        }
-        call.accept(
-                new Leader(cluster.at(leader.client()), state.leaderEpoch(), metadata.topicId(partition.topic())),
-                answer);
     }
 
     private static Reply<Long> offset(Reply<List<Wire.OffsetResult>> reply) {
@@ -267,7 +222,7 @@ public final class Admin implements AutoCloseable {
      * @param beforeOffset the first offset to keep, at most the high watermark; or {@link #TO_HIGH_WATERMARK}
      */
     public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
-        return send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, beforeOffset));
+        return calls.changeAtLeader(AdminRequests.deleteRecords(partition, beforeOffset));
     }
 
     /**
@@ -285,10 +240,8 @@ public final class Admin implements AutoCloseable {
         return describeTopic(partition.topic()).thenCompose(metadata -> {
             String current = metadata.topicId(partition.topic());
             return current.isEmpty() || topicId.isEmpty() || current.equals(topicId)
-                    ? send(
-                            Kind.CHANGE_AT_LEADER,
-                            AdminRequests.deleteRecords(partition, beforeOffset, topicId)
-                                    .withEffect(effect))
+                    ? calls.changeAtLeader(AdminRequests.deleteRecords(partition, beforeOffset, topicId)
+                            .withEffect(effect))
                     : CompletableFuture.failedFuture(new TidemarkException(
                             ErrorCode.INCONSISTENT_TOPIC_ID,
                             "topic " + partition.topic() + " was deleted and created again"));
@@ -297,13 +250,13 @@ public final class Admin implements AutoCloseable {
 
     /** Lists a broker's stray replicas: logs that it holds, but that are not assigned to it. Not retried. */
     public CompletableFuture<BrokerStrays> listStrays(Endpoint broker) {
-        return askAt(broker, AdminRequests.listStrays());
+        return calls.askAt(broker, AdminRequests.listStrays());
     }
 
     /** Deletes stray replicas on one broker, all or none, and returns them. Needs a controller. Not retried. */
     public CompletableFuture<List<StrayReplica>> removeStrays(
             Endpoint broker, StrayRemoval removal, Wire.Effect effect) {
-        return askAt(broker, AdminRequests.removeStrays(removal, effect));
+        return calls.askAt(broker, AdminRequests.removeStrays(removal, effect));
     }
 
     /**
@@ -316,17 +269,17 @@ public final class Admin implements AutoCloseable {
                 .thenApply(lists -> lists.stream()
                         .map(list -> list.only(stray -> stray.isOf(adoption.name())))
                         .toList())
-                .thenCompose(lists -> ask(AdminRequests.adoptTopic(adoption, lists, effect)));
+                .thenCompose(lists -> calls.ask(AdminRequests.adoptTopic(adoption, lists, effect)));
     }
 
     /** Describes the replicas that one broker holds. Not retried. */
     public CompletableFuture<BrokerReplicas> describeReplicas(Endpoint broker) {
-        return askAt(broker, AdminRequests.describeReplicas());
+        return calls.askAt(broker, AdminRequests.describeReplicas());
     }
 
     /** Returns the problems that one broker has detected. Fails if its version cannot report them. Not retried. */
     public CompletableFuture<List<Finding>> describeHealth(Endpoint broker) {
-        return askAt(broker, AdminRequests.describeHealth());
+        return calls.askAt(broker, AdminRequests.describeHealth());
     }
 
     /** Returns one broker's effective settings, ordered by key. Not retried. */
@@ -336,12 +289,12 @@ public final class Admin implements AutoCloseable {
 
     /** Returns a topic's effective settings on one broker, including inherited ones, ordered by key. Not retried. */
     public CompletableFuture<List<ConfigEntry>> describeConfigs(Endpoint broker, String topic) {
-        return askAt(broker, AdminRequests.describeConfigs(topic));
+        return calls.askAt(broker, AdminRequests.describeConfigs(topic));
     }
 
     /** Returns a group's effective settings, ordered by key. The group need not exist. */
     public CompletableFuture<List<ConfigEntry>> describeGroupSettings(String group) {
-        return ask(AdminRequests.describeGroupSettings(group));
+        return calls.ask(AdminRequests.describeGroupSettings(group));
     }
 
     /**
@@ -350,23 +303,23 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<SortedMap<String, String>> alterGroupSettings(
             String group, SettingsChange change, Wire.Effect effect) {
-        return ask(AdminRequests.alterGroupSettings(group, change, effect));
+        return calls.ask(AdminRequests.alterGroupSettings(group, change, effect));
     }
 
     /** Returns the ids of the groups that have setting overrides, in order. */
     public CompletableFuture<List<String>> listGroupsWithSettings() {
-        return ask(AdminRequests.listGroupsWithSettings());
+        return calls.ask(AdminRequests.listGroupsWithSettings());
     }
 
     /** Returns one broker's log levels, as a setting for each logger, ordered by name. Not retried. */
     public CompletableFuture<List<ConfigEntry>> describeLogLevels(Endpoint broker) {
-        return askAt(broker, AdminRequests.describeLogLevels());
+        return calls.askAt(broker, AdminRequests.describeLogLevels());
     }
 
     /** Changes one broker's log levels until it stops. Returns all levels that are then overridden. Not retried. */
     public CompletableFuture<SortedMap<String, String>> alterLogLevels(
             Endpoint broker, SettingsChange change, Wire.Effect effect) {
-        return askAt(broker, AdminRequests.alterLogLevels(change, effect));
+        return calls.askAt(broker, AdminRequests.alterLogLevels(change, effect));
     }
 
     /**
@@ -374,7 +327,7 @@ public final class Admin implements AutoCloseable {
      * by key. Fails with INVALID_CONFIG if the file is unreadable or invalid. Not retried.
      */
     public CompletableFuture<List<PendingSetting>> describePendingRestart(Endpoint broker) {
-        return askAt(broker, AdminRequests.describePendingRestart());
+        return calls.askAt(broker, AdminRequests.describePendingRestart());
     }
 
     /**
@@ -382,12 +335,12 @@ public final class Admin implements AutoCloseable {
      * runs the moves without the client.
      */
     public CompletableFuture<ReassignmentStatus> startReassignment(ReassignmentSpec spec) {
-        return ask(AdminRequests.startReassignment(spec, Wire.Effect.APPLIED));
+        return calls.ask(AdminRequests.startReassignment(spec, Wire.Effect.APPLIED));
     }
 
     /** A dry run of {@link #startReassignment}: returns the same result or error, and changes nothing. */
     public CompletableFuture<ReassignmentStatus> checkReassignment(ReassignmentSpec spec) {
-        return ask(AdminRequests.startReassignment(spec, Wire.Effect.VALIDATE_ONLY));
+        return calls.ask(AdminRequests.startReassignment(spec, Wire.Effect.VALIDATE_ONLY));
     }
 
     /** Pauses, resumes, throttles or cancels a reassignment. Completes once the change is durable. */
@@ -398,7 +351,7 @@ public final class Admin implements AutoCloseable {
     /** As {@link #alterReassignment(String, ReassignmentAction)}, optionally as a dry run. */
     public CompletableFuture<ReassignmentStatus> alterReassignment(
             String id, ReassignmentAction action, Wire.Effect effect) {
-        return ask(AdminRequests.alterReassignment(id, action, effect));
+        return calls.ask(AdminRequests.alterReassignment(id, action, effect));
     }
 
     /** Describes one reassignment. Fails if the controller does not know the id. */
@@ -406,17 +359,17 @@ public final class Admin implements AutoCloseable {
         return id.isEmpty()
                 ? CompletableFuture.failedFuture(
                         new TidemarkException(ErrorCode.INVALID_REQUEST, "a reassignment id is required"))
-                : ask(AdminRequests.describeReassignment(id));
+                : calls.ask(AdminRequests.describeReassignment(id));
     }
 
     /** Lists all reassignments that the controller retains, including finished ones. */
     public CompletableFuture<List<ReassignmentStatus>> listReassignments() {
-        return ask(AdminRequests.listReassignments());
+        return calls.ask(AdminRequests.listReassignments());
     }
 
     /** Returns the controller's view of every broker that has ever registered, ordered by id. */
     public CompletableFuture<List<BrokerStatus>> describeBrokers() {
-        return ask(AdminRequests.describeBrokers());
+        return calls.ask(AdminRequests.describeBrokers());
     }
 
     /**
@@ -440,12 +393,12 @@ public final class Admin implements AutoCloseable {
 
     /** Drains, undrains or removes a broker. A dry run returns the broker's current status. */
     public CompletableFuture<BrokerStatus> alterBroker(int brokerId, BrokerAction action, Wire.Effect effect) {
-        return ask(AdminRequests.alterBroker(brokerId, action, effect));
+        return calls.ask(AdminRequests.alterBroker(brokerId, action, effect));
     }
 
     /** Returns the obstacles to stopping these brokers together now, at most 1,000; empty if that is safe. */
     public CompletableFuture<List<StopObstacle>> checkStop(List<Integer> brokerIds) {
-        return ask(AdminRequests.checkStop(brokerIds));
+        return calls.ask(AdminRequests.checkStop(brokerIds));
     }
 
     /**
@@ -458,7 +411,7 @@ public final class Admin implements AutoCloseable {
 
     /** As {@link #resignController(int)}, optionally as a dry run. */
     public CompletableFuture<Integer> resignController(int controllerEpoch, Wire.Effect effect) {
-        return ask(AdminRequests.resignController(controllerEpoch).withEffect(effect));
+        return calls.ask(AdminRequests.resignController(controllerEpoch).withEffect(effect));
     }
 
     /**
@@ -466,7 +419,7 @@ public final class Admin implements AutoCloseable {
      * the change is durable. Fails with INVALID_CONFIG for a key that needs a restart.
      */
     public CompletableFuture<SortedMap<String, String>> alterBrokerConfigs(ConfigChange change, Wire.Effect effect) {
-        return ask(AdminRequests.alterBrokerConfigs(change, effect));
+        return calls.ask(AdminRequests.alterBrokerConfigs(change, effect));
     }
 
     /**
@@ -474,22 +427,22 @@ public final class Admin implements AutoCloseable {
      * broker does not support it, or one that holds replicas is down.
      */
     public CompletableFuture<StorageFormat.Upgrade> upgradeFormat(int format, Wire.Effect effect) {
-        return ask(AdminRequests.upgradeFormat(format, effect));
+        return calls.ask(AdminRequests.upgradeFormat(format, effect));
     }
 
     /** Returns the ACLs and super users, as known to whichever broker responds. */
     public CompletableFuture<AclPolicy> describeAcls() {
-        return ask(AdminRequests.describeAcls());
+        return calls.ask(AdminRequests.describeAcls());
     }
 
     /** Creates and deletes ACLs, all or none. Returns those actually created or deleted, once the change is durable. */
     public CompletableFuture<AclChange> alterAcls(AclChange change, Wire.Effect effect) {
-        return ask(AdminRequests.alterAcls(change, effect));
+        return calls.ask(AdminRequests.alterAcls(change, effect));
     }
 
     /** Returns the SASL users, as known to whichever broker responds. */
     public CompletableFuture<List<User>> describeUsers() {
-        return ask(AdminRequests.describeUsers());
+        return calls.ask(AdminRequests.describeUsers());
     }
 
     /** Creates, changes or deletes a SASL user; completes when that is durable. */
@@ -499,22 +452,22 @@ public final class Admin implements AutoCloseable {
 
     /** As {@link #alterUser(UserChange)}, optionally as a dry run. */
     public CompletableFuture<UserChange.Result> alterUser(UserChange change, Wire.Effect effect) {
-        return change(AdminRequests.alterUser(change).withEffect(effect));
+        return calls.change(AdminRequests.alterUser(change).withEffect(effect));
     }
 
     /** Returns all quotas, as known to whichever broker responds. */
     public CompletableFuture<List<ClientQuota>> describeQuotas() {
-        return ask(AdminRequests.describeQuotas());
+        return calls.ask(AdminRequests.describeQuotas());
     }
 
     /** Changes quotas, all or none. Returns what each change's entity had before, once the changes are durable. */
     public CompletableFuture<List<ClientQuota>> alterQuotas(List<QuotaChange> changes, Wire.Effect effect) {
-        return ask(AdminRequests.alterQuotas(changes, effect));
+        return calls.ask(AdminRequests.alterQuotas(changes, effect));
     }
 
     /** Returns which clients use one broker, and which it throttles. Not retried. */
     public CompletableFuture<BrokerUsage> describeUsage(Endpoint broker) {
-        return askAt(broker, AdminRequests.describeUsage());
+        return calls.askAt(broker, AdminRequests.describeUsage());
     }
 
     /**
@@ -524,7 +477,7 @@ public final class Admin implements AutoCloseable {
      * @param brokerIds empty for all brokers
      */
     public CompletableFuture<ClusterUsage> surveyUsage(Set<Integer> brokerIds) {
-        return metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED))
+        return describeLiveBrokers()
                 .thenCompose(metadata -> new UsageSurvey(this::describeUsage, cluster.loop(), timeout)
                         .ask(metadata.brokers(), describeBrokers(), brokerIds));
     }
@@ -552,111 +505,5 @@ public final class Admin implements AutoCloseable {
         transactions.close();
         brokers.close();
         cluster.close();
-    }
-
-    /** Sends an idempotent request. */
-    private <T> CompletableFuture<T> ask(AdminRequest<?, ?, T> request) {
-        return send(Kind.QUESTION, request);
-    }
-
-    /** Sends a request that is not retried if it may have been applied. */
-    private <T> CompletableFuture<T> change(AdminRequest<?, ?, T> request) {
-        return send(Kind.CHANGE, request);
-    }
-
-    private <T> CompletableFuture<T> askAt(Endpoint broker, AdminRequest<?, ?, T> request) {
-        return futures.start(future -> cluster.at(broker).admin(request, reply -> complete(future, reply)));
-    }
-
-    private <T> CompletableFuture<T> send(Kind kind, AdminRequest<?, ?, T> request) {
-        return attempt(kind, (broker, answer) -> broker.admin(request, answer));
-    }
-
-    private CompletableFuture<Metadata> metadata(Wire.MetadataCall call) {
-        return attempt(
-                Kind.QUESTION,
-                (broker, answer) -> broker.metadata(
-                        call,
-                        reply -> answer.accept(
-                                reply instanceof Reply.Value<Metadata> told
-                                                && told.value().brokers().isEmpty()
-                                        ? Reply.failed(
-                                                ErrorCode.BROKER_NOT_AVAILABLE,
-                                                "the broker has no cluster metadata yet")
-                                        : reply)));
-    }
-
-    static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
-        if (reply instanceof Reply.Value<T> answered) {
-            future.complete(answered.value());
-        } else if (reply instanceof Reply.Failure<T> failure) {
-            future.completeExceptionally(failure.exception());
-        }
-    }
-
-    /** Decides which failures of a request are retried. */
-    private enum Kind {
-        /** Idempotent, so retriable errors are retried even if the outcome is unknown. */
-        QUESTION,
-        /** Not idempotent, so retried only if it was certainly not applied. */
-        CHANGE,
-        /** As CHANGE, but a leader's error, unlike the controller's, is not final: its metadata may be stale. */
-        CHANGE_AT_LEADER;
-
-        boolean mayRepeatAfter(Reply.Failure<?> failure) {
-            ErrorCode error = failure.error();
-            if (failure.isVerdict() && this != CHANGE_AT_LEADER) {
-                return error == ErrorCode.NOT_CONTROLLER || error == ErrorCode.THROTTLED;
-            }
-            boolean harmless = this == QUESTION && error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR;
-            return harmless || error.outcome() == ErrorCode.Outcome.FAILED_RETRY;
-        }
-    }
-
-    private <T> CompletableFuture<T> attempt(Kind kind, BiConsumer<BrokerConnection, Consumer<Reply<T>>> call) {
-        long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
-        return futures.start(future -> attempt(new Attempt<>(kind, call, future, deadlineNs), 1));
-    }
-
-    private record Attempt<T>(
-            Kind kind,
-            BiConsumer<BrokerConnection, Consumer<Reply<T>>> call,
-            CompletableFuture<T> future,
-            long deadlineNs) {}
-
-    private <T> void attempt(Attempt<T> each, int number) {
-        if (futures.isClosed()) {
-            return;
-        }
-        Consumer<Reply<T>> answer = reply -> cluster.loop().execute(() -> onReply(each, number, reply));
-        List<Endpoint> addresses = brokers.forAttempt(number);
-        if (addresses.size() == 1) {
-            each.call().accept(cluster.at(addresses.get(0)), answer);
-            return;
-        }
-        BrokerSearch search = new BrokerSearch(cluster, found -> {
-            if (found instanceof Reply.Value<BrokerConnection> broker) {
-                each.call().accept(broker.value(), answer);
-            } else if (found instanceof Reply.Failure<?> failure) {
-                answer.accept(Reply.failed(failure.error(), failure.message()));
-            }
-        });
-        search.ask(addresses);
-    }
-
-    private <T> void onReply(Attempt<T> each, int number, Reply<T> reply) {
-        if (reply instanceof Reply.Value<T> answered) {
-            each.future().complete(answered.value());
-            return;
-        }
-        Reply.Failure<T> failure = (Reply.Failure<T>) reply;
-        boolean again = each.kind().mayRepeatAfter(failure)
-                && each.deadlineNs() - cluster.clock().monotonicNs() > 0;
-        if (again) {
-            Duration pause = cluster.retries().pause(number, cluster.randomness());
-            cluster.loop().schedule(pause, () -> attempt(each, number + 1));
-        } else {
-            each.future().completeExceptionally(failure.exception());
-        }
     }
 }

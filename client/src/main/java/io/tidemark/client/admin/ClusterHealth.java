@@ -141,6 +141,11 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         return new ClusterHealth(members, all, warned);
     }
 
+    /** Returns the metadata that partitions were checked against; empty if no broker reports a controller. */
+    public Optional<Metadata> newestMetadata() {
+        return newest(members);
+    }
+
     /** Whether there is no problem; warnings do not count. */
     public boolean isHealthy() {
         return problems.isEmpty();

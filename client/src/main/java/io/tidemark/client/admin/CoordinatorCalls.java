@@ -55,7 +55,7 @@ final class CoordinatorCalls {
     }
 
     <T> CompletableFuture<T> call(String id, AdminRequest<?, ?, T> request) {
-        return futures.start(result -> calls.call(id, request, timeout, reply -> Admin.complete(result, reply)));
+        return futures.start(result -> calls.call(id, request, timeout, reply -> AdminCalls.complete(result, reply)));
     }
 
     /** Empty if the call fails with {@code notFound}. */

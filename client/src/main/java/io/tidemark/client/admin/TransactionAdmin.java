@@ -16,11 +16,11 @@ import java.util.concurrent.CompletableFuture;
  * the admin's timeout, and futures fail with a {@link TidemarkException}.
  */
 public final class TransactionAdmin {
-    private final Admin admin;
+    private final AdminCalls leaders;
     private final CoordinatorCalls calls;
 
-    TransactionAdmin(Admin admin, CoordinatorCalls calls) {
-        this.admin = admin;
+    TransactionAdmin(AdminCalls leaders, CoordinatorCalls calls) {
+        this.leaders = leaders;
         this.calls = calls;
     }
 
@@ -49,7 +49,7 @@ public final class TransactionAdmin {
 
     /** The idempotent and transactional producers that a partition's leader knows. */
     public CompletableFuture<List<ActiveProducer>> producers(TopicPartition partition) {
-        return admin.sendToLeader(partition, TransactionAdminMapper.producers(partition));
+        return leaders.sendToLeader(partition, TransactionAdminMapper.producers(partition));
     }
 
     /**
@@ -58,7 +58,7 @@ public final class TransactionAdmin {
      * INVALID_TXN_STATE if none begins there, which is also the outcome of a retry after a lost response.
      */
     public CompletableFuture<Long> abortHanging(TopicPartition partition, long firstOffset) {
-        return admin.sendToLeader(partition, TransactionAdminMapper.abortHanging(partition, firstOffset));
+        return leaders.sendToLeader(partition, TransactionAdminMapper.abortHanging(partition, firstOffset));
     }
 
     /** On the loop. */

@@ -1,0 +1,192 @@
+package io.tidemark.client.admin;
+
+import io.tidemark.client.net.AdminRequest;
+import io.tidemark.client.net.BrokerConnection;
+import io.tidemark.client.net.ClusterClient;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Reply;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Takes an admin client's requests to the right broker, and retries them until its timeout. Thread-safe. */
+final class AdminCalls {
+    private final ClusterClient cluster;
+    private final KnownBrokers brokers;
+    private final PendingFutures futures;
+    private final Duration timeout;
+
+    AdminCalls(ClusterClient cluster, KnownBrokers brokers, PendingFutures futures, Duration timeout) {
+        this.cluster = cluster;
+        this.brokers = brokers;
+        this.futures = futures;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Sends an idempotent request to the leader. The leader's errors are retried like other failures, since leadership
+     * may have moved.
+     */
+    <T> CompletableFuture<T> sendToLeader(TopicPartition partition, AdminRequest<?, ?, T> request) {
+        return atLeader(
+                partition,
+                (leader, answer) -> leader.connection()
+                        .group(
+                                request,
+                                reply -> answer.accept(
+                                        reply instanceof Reply.Failure<T> failure
+                                                ? Reply.<T>failed(failure.error(), failure.message())
+                                                : reply)));
+    }
+
+    record Leader(BrokerConnection connection, int epoch, String topicId) {}
+
+    <T> CompletableFuture<T> atLeader(TopicPartition partition, BiConsumer<Leader, Consumer<Reply<T>>> call) {
+        Wire.MetadataCall whoLeads = new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED);
+        return attempt(
+                Kind.QUESTION,
+                (broker, answer) -> broker.metadata(
+                        whoLeads,
+                        told -> cluster.loop()
+                                .execute(() -> askLeader(
+                                        Objects.requireNonNullElse(told.orNull(), Metadata.NONE),
+                                        partition,
+                                        call,
+                                        answer))));
+    }
+
+    private <T> void askLeader(
+            Metadata metadata,
+            TopicPartition partition,
+            BiConsumer<Leader, Consumer<Reply<T>>> call,
+            Consumer<Reply<T>> answer) {
+        Metadata.Partition state = metadata.partition(partition);
+        Metadata.Broker leader = state == null ? null : metadata.brokers().get(state.leader());
+        if (state == null || leader == null) {
+            answer.accept(Reply.failed(ErrorCode.LEADER_NOT_AVAILABLE, "no leader of " + partition + " is known"));
+            return;
+        }
+        call.accept(
+                new Leader(cluster.at(leader.client()), state.leaderEpoch(), metadata.topicId(partition.topic())),
+                answer);
+    }
+
+    /** Sends an idempotent request. */
+    <T> CompletableFuture<T> ask(AdminRequest<?, ?, T> request) {
+        return send(Kind.QUESTION, request);
+    }
+
+    /** Sends a request that is not retried if it may have been applied. */
+    <T> CompletableFuture<T> change(AdminRequest<?, ?, T> request) {
+        return send(Kind.CHANGE, request);
+    }
+
+    /** As {@link #change}, for a request that a partition's leader applies. */
+    <T> CompletableFuture<T> changeAtLeader(AdminRequest<?, ?, T> request) {
+        return send(Kind.CHANGE_AT_LEADER, request);
+    }
+
+    /** Not retried. */
+    <T> CompletableFuture<T> askAt(Endpoint broker, AdminRequest<?, ?, T> request) {
+        return futures.start(future -> cluster.at(broker).admin(request, reply -> complete(future, reply)));
+    }
+
+    private <T> CompletableFuture<T> send(Kind kind, AdminRequest<?, ?, T> request) {
+        return attempt(kind, (broker, answer) -> broker.admin(request, answer));
+    }
+
+    CompletableFuture<Metadata> metadata(Wire.MetadataCall call) {
+        return attempt(
+                Kind.QUESTION,
+                (broker, answer) -> broker.metadata(
+                        call,
+                        reply -> answer.accept(
+                                reply instanceof Reply.Value<Metadata> told
+                                                && told.value().brokers().isEmpty()
+                                        ? Reply.failed(
+                                                ErrorCode.BROKER_NOT_AVAILABLE,
+                                                "the broker has no cluster metadata yet")
+                                        : reply)));
+    }
+
+    static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
+        if (reply instanceof Reply.Value<T> answered) {
+            future.complete(answered.value());
+        } else if (reply instanceof Reply.Failure<T> failure) {
+            future.completeExceptionally(failure.exception());
+        }
+    }
+
+    /** Decides which failures of a request are retried. */
+    private enum Kind {
+        /** Idempotent, so retriable errors are retried even if the outcome is unknown. */
+        QUESTION,
+        /** Not idempotent, so retried only if it was certainly not applied. */
+        CHANGE,
+        /** As CHANGE, but a leader's error, unlike the controller's, is not final: its metadata may be stale. */
+        CHANGE_AT_LEADER;
+
+        boolean mayRepeatAfter(Reply.Failure<?> failure) {
+            ErrorCode error = failure.error();
+            if (failure.isVerdict() && this != CHANGE_AT_LEADER) {
+                return error == ErrorCode.NOT_CONTROLLER || error == ErrorCode.THROTTLED;
+            }
+            boolean harmless = this == QUESTION && error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR;
+            return harmless || error.outcome() == ErrorCode.Outcome.FAILED_RETRY;
+        }
+    }
+
+    private <T> CompletableFuture<T> attempt(Kind kind, BiConsumer<BrokerConnection, Consumer<Reply<T>>> call) {
+        long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
+        return futures.start(future -> attempt(new Attempt<>(kind, call, future, deadlineNs), 1));
+    }
+
+    private record Attempt<T>(
+            Kind kind,
+            BiConsumer<BrokerConnection, Consumer<Reply<T>>> call,
+            CompletableFuture<T> future,
+            long deadlineNs) {}
+
+    private <T> void attempt(Attempt<T> each, int number) {
+        if (futures.isClosed()) {
+            return;
+        }
+        Consumer<Reply<T>> answer = reply -> cluster.loop().execute(() -> onReply(each, number, reply));
+        List<Endpoint> addresses = brokers.forAttempt(number);
+        if (addresses.size() == 1) {
+            each.call().accept(cluster.at(addresses.get(0)), answer);
+            return;
+        }
+        BrokerSearch search = new BrokerSearch(cluster, found -> {
+            if (found instanceof Reply.Value<BrokerConnection> broker) {
+                each.call().accept(broker.value(), answer);
+            } else if (found instanceof Reply.Failure<?> failure) {
+                answer.accept(Reply.failed(failure.error(), failure.message()));
+            }
+        });
+        search.ask(addresses);
+    }
+
+    private <T> void onReply(Attempt<T> each, int number, Reply<T> reply) {
+        if (reply instanceof Reply.Value<T> answered) {
+            each.future().complete(answered.value());
+            return;
+        }
+        Reply.Failure<T> failure = (Reply.Failure<T>) reply;
+        boolean again = each.kind().mayRepeatAfter(failure)
+                && each.deadlineNs() - cluster.clock().monotonicNs() > 0;
+        if (again) {
+            Duration pause = cluster.retries().pause(number, cluster.randomness());
+            cluster.loop().schedule(pause, () -> attempt(each, number + 1));
+        } else {
+            each.future().completeExceptionally(failure.exception());
+        }
+    }
+}
