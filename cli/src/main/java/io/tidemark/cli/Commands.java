@@ -5,6 +5,7 @@ import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.clients.ClientCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.config.ConfigCommand;
+import io.tidemark.cli.console.ConsoleCommand;
 import io.tidemark.cli.debug.DebugCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.dev.DevCommand;
@@ -55,6 +56,7 @@ final class Commands {
     static final List<Entry> ALL = List.of(
             new Entry("demo", "Demonstrate leader failover without data loss.", () -> DemoCommand.class),
             new Entry("dev", "Run a local development cluster in the background.", () -> DevCommand.class),
+            new Entry("console", "Serve a web console on this machine.", () -> ConsoleCommand.class),
             new Entry("topic", "Create, list, describe, change and delete topics.", () -> TopicCommand.class),
             new Entry("partition", "Inspect partitions and elect leaders.", () -> PartitionCommand.class),
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),

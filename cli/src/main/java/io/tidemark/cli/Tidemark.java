@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.cli.profile.ProfileOptions;
+import io.tidemark.cli.support.CommandLines;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Failures;
 import io.tidemark.cli.support.Printable;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 success, 1 failed, 2 check failed, 3 timed out,",
             "4 refused, 5 cannot connect, 64 usage error, 130 interrupted."
         })
-public final class Tidemark implements Runnable {
+public final class Tidemark implements Runnable, CommandLines {
     private static final String HELP = "help";
     private static final Path SYSTEM_PROFILES = Path.of("/etc/tidemark/cli.yaml");
 
@@ -93,6 +94,11 @@ public final class Tidemark implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "missing command");
+    }
+
+    @Override
+    public CommandLine create(String firstWord) {
+        return commandLine(firstWord);
     }
 
     private static CommandLine empty(ProfileOptions profile) {

@@ -152,7 +152,9 @@ public final class DevCommand {
                         shown::step);
                 cluster.start();
                 shown.end();
-                return show(cluster, out);
+                int exitCode = show(cluster, out);
+                out.progress("see it in a browser: tidemark console -b " + cluster.bootstrap() + " --allow-changes");
+                return exitCode;
             }
         }
     }

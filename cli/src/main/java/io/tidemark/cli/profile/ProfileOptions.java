@@ -7,8 +7,10 @@ import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.UsefulWithoutCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -37,6 +39,16 @@ public final class ProfileOptions {
             description = "refuse to change a cluster; default: the profile's readOnly, else off")
     private boolean readOnly;
 
+    /** The profile that has filled the command's options. */
+    private String used = Profile.NONE;
+
+    /**
+     * How a command has reached its cluster.
+     *
+     * @param options with which another command reaches the same one, even if the current profile changes meanwhile
+     */
+    public record Connection(Optional<String> profile, Map<String, String> options) {}
+
     /** @param systemFile the profiles of all users */
     public ProfileOptions(Map<String, String> environment, Path systemFile) {
         this.environment = environment;
@@ -46,6 +58,24 @@ public final class ProfileOptions {
     static ProfileOptions of(CommandSpec command) {
         return (ProfileOptions)
                 Objects.requireNonNull(command.root().mixins().get(MIXIN)).userObject();
+    }
+
+    /** Of the command that runs. */
+    public static Connection connection(CommandSpec command) {
+        String profile = of(command).used;
+        Map<String, String> options = new LinkedHashMap<>();
+        options.put("--profile", profile);
+        for (Profile.Setting setting : Profile.Setting.values()) {
+            OptionSpec option = command.findOption(setting.option);
+            String value = option == null ? "" : Objects.toString(option.getValue(), "");
+            if (!value.isEmpty()
+                    || (option != null && !option.originalStringValues().isEmpty())) {
+                options.put(setting.option, value);
+            }
+        }
+        OptionSpec timeout = command.findOption("--timeout");
+        timeout.originalStringValues().forEach(value -> options.put(timeout.longestName(), value));
+        return new Connection(Optional.of(profile).filter(each -> !each.equals(Profile.NONE)), options);
     }
 
     /** Fills the command's options from the profile, and refuses a change in read-only mode or a cluster with another id. */
@@ -67,6 +97,7 @@ public final class ProfileOptions {
         if (changes && profile.readOnly()) {
             throw refusal(command, "profile " + selected + " is read-only", "select another profile with --profile");
         } else if (cluster != null) {
+            used = selected;
             fill(parsed, profile, store);
             requireCluster(profile, cluster, command.userObject());
         }

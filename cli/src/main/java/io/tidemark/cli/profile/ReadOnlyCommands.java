@@ -86,6 +86,9 @@ final class ReadOnlyCommands {
             // A member takes partitions from the others, and commits.
             return command.findOption("--group").getValue() == null;
         }
+        if (name.equals("console")) {
+            return !Boolean.TRUE.equals(command.findOption("--allow-changes").getValue());
+        }
         OptionSpec dryRun = command.findOption("--dry-run");
         return NAMES.contains(name) || (dryRun != null && Boolean.TRUE.equals(dryRun.getValue()));
     }

@@ -13,6 +13,11 @@ public record Terminals(boolean input, boolean output, boolean error) {
         return parse(System.getProperty(PROPERTY, ""));
     }
 
+    /** From now on no command of this process prompts or redraws a line: their output is not for the terminal. */
+    public static void disown() {
+        System.clearProperty(PROPERTY);
+    }
+
     static Terminals parse(String digits) {
         return new Terminals(digits.contains("0"), digits.contains("1"), digits.contains("2"));
     }

@@ -1,0 +1,155 @@
+package io.tidemark.cli.console.change;
+
+import io.tidemark.cli.console.view.Status;
+import io.tidemark.cli.console.web.Link;
+import io.tidemark.cli.console.web.Page;
+import io.tidemark.cli.console.web.Request;
+import io.tidemark.cli.console.web.Routes;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Units;
+import io.tidemark.runtime.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only way by which the console changes a cluster. A form leads to a page with the dry run and the command line. That page's button runs
+ * the command, once. Thread-safe.
+ */
+public final class Changes {
+    static final int MAX_KEPT = 32;
+
+    /** An older dry run may no longer say what would happen. */
+    static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+    private static final int MAX_LINES = 300;
+    private static final String PATH = "change";
+
+    private final boolean areAllowed;
+    private final CommandRunner commands;
+    private final Clock clock;
+    private final Routes routes;
+    private final Runnable onChange;
+    private final AtomicLong lastId = new AtomicLong();
+    private final ConcurrentSkipListMap<Long, Proposal> proposals = new ConcurrentSkipListMap<>();
+
+    private final class Proposal {
+        private final Change change;
+        private final Invocation confirmed;
+        private final CommandRunner.Result dryRun;
+        private final long atMs = clock.wallMs();
+        private final AtomicBoolean isStarted = new AtomicBoolean();
+        private volatile CommandRunner.@Nullable Result result;
+
+        Proposal(Change change) {
+            this.change = change;
+            this.confirmed = commands.confirmed(change.command());
+            this.dryRun = commands.run(change.command().flag("--dry-run"));
+        }
+
+        boolean isOpen() {
+            return dryRun.isOk() && !isStarted.get() && clock.wallMs() - atMs <= MAX_AGE.toMillis();
+        }
+
+        Status status() {
+            CommandRunner.Result ended = result;
+            if (ended != null) {
+                return ended.isOk() ? Status.good("Done") : Status.bad("Ended with exit code " + ended.exitCode());
+            } else if (isStarted.get()) {
+                return Status.busy("Running");
+            } else if (!dryRun.isOk()) {
+                return Status.bad("The dry run failed; nothing was changed");
+            }
+            return isOpen()
+                    ? Status.neutral("Nothing is changed yet")
+                    : Status.warning("The dry run is too old; go back and repeat it");
+        }
+    }
+
+    private record View(
+            Change change,
+            Status status,
+            String line,
+            Printed dryRun,
+            @Nullable Printed result,
+            @Nullable Link apply) {}
+
+    private record Printed(List<String> lines, String more) {
+        static Printed of(CommandRunner.Result result) {
+            List<String> all = result.lines();
+            return all.size() <= MAX_LINES
+                    ? new Printed(all, "")
+                    : new Printed(all.subList(0, MAX_LINES), Units.count(all.size() - MAX_LINES));
+        }
+    }
+
+    /** @param onChange run after each command that may have changed something */
+    public Changes(boolean areAllowed, CommandRunner commands, Clock clock, Routes routes, Runnable onChange) {
+        this.areAllowed = areAllowed;
+        this.commands = commands;
+        this.clock = clock;
+        this.routes = routes;
+        this.onChange = onChange;
+        routes.get(PATH, this::show);
+        routes.post(PATH, this::apply);
+    }
+
+    /** Whether pages offer changes. */
+    public boolean areAllowed() {
+        return areAllowed;
+    }
+
+    /** Serves the form that is posted to this path. */
+    public void offer(String path, Function<Request, Change> form) {
+        routes.post(path, request -> {
+            requireAllowed();
+            long id = lastId.incrementAndGet();
+            proposals.put(id, new Proposal(form.apply(request)));
+            proposals.headMap(id - MAX_KEPT, true).clear();
+            return Link.to(PATH).with("id", id);
+        });
+    }
+
+    private Page show(Request request) {
+        Proposal proposal = find(request);
+        CommandRunner.Result result = proposal.result;
+        View view = new View(
+                proposal.change,
+                proposal.status(),
+                commands.line(proposal.confirmed),
+                Printed.of(proposal.dryRun),
+                result == null ? null : Printed.of(result),
+                proposal.isOpen() ? request.link() : null);
+        return Page.of(proposal.change.section(), proposal.change.title(), "change", view);
+    }
+
+    /** A second click finds it started, and only shows the page again. */
+    private Link apply(Request request) {
+        requireAllowed();
+        Proposal proposal = find(request);
+        if (proposal.isOpen() && !proposal.isStarted.getAndSet(true)) {
+            proposal.result = commands.run(proposal.confirmed);
+            onChange.run();
+        }
+        return request.link();
+    }
+
+    private Proposal find(Request request) {
+        Proposal proposal = proposals.get(request.number("id", 0));
+        if (proposal == null) {
+            throw new CommandFailure(ExitCode.USAGE, "there is no such change; the console keeps the last " + MAX_KEPT);
+        }
+        return proposal;
+    }
+
+    private void requireAllowed() {
+        if (!areAllowed) {
+            throw new CommandFailure(ExitCode.REFUSED, "this console changes nothing", "start it with --allow-changes");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.tidemark.cli.console.change;
+
+import io.tidemark.cli.support.CommandLines;
+import io.tidemark.cli.support.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** Runs commands of the command line in this process, on the console's cluster, so that their logic and their checks exist once. */
+public final class CommandRunner {
+    private final CommandLines commandLines;
+    private final Map<String, String> connection;
+
+    /** How a command ended, and what it printed. */
+    public record Result(int exitCode, String out, String err) {
+        public boolean isOk() {
+            return exitCode == ExitCode.OK;
+        }
+
+        /** All that it printed. */
+        public List<String> lines() {
+            return (out + err).lines().toList();
+        }
+    }
+
+    /** @param connection the options that name the profile, the cluster and the credentials */
+    public CommandRunner(CommandLines commandLines, Map<String, String> connection) {
+        this.commandLines = commandLines;
+        this.connection = connection;
+    }
+
+    /** Blocks until the command ends. Only {@link Changes} may run one that changes the cluster. */
+    public Result run(Invocation invocation) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = commandLines
+                .create(invocation.command().get(0))
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(connected(invocation).words().toArray(String[]::new));
+        return new Result(exitCode, out.toString(), err.toString());
+    }
+
+    /** What {@link #run} runs, for a shell. */
+    public String line(Invocation invocation) {
+        return connected(invocation).line();
+    }
+
+    /** Answers the command's prompt, if it has one. */
+    Invocation confirmed(Invocation invocation) {
+        CommandLine command = commandLines.create(invocation.command().get(0));
+        for (String name : invocation.command()) {
+            command = command.getCommandSpec().subcommands().getOrDefault(name, command);
+        }
+        return command.getCommandSpec().findOption("--yes") == null ? invocation : invocation.flag("--yes");
+    }
+
+    private Invocation connected(Invocation invocation) {
+        Invocation whole = invocation;
+        for (Map.Entry<String, String> option : connection.entrySet()) {
+            whole = whole.option(option.getKey(), option.getValue());
+        }
+        return whole;
+    }
+}

@@ -1,0 +1,2 @@
+/** The pages of consumer groups. */
+package io.tidemark.cli.console.groups;

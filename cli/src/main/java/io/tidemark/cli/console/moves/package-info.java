@@ -1,0 +1,2 @@
+/** The pages of reassignments. */
+package io.tidemark.cli.console.moves;

@@ -1,0 +1,2 @@
+/** The pages of records. */
+package io.tidemark.cli.console.records;

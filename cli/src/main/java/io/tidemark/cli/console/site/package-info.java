@@ -1,0 +1,2 @@
+/** What the sections of the console are built from. */
+package io.tidemark.cli.console.site;

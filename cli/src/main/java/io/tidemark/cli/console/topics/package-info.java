@@ -1,0 +1,2 @@
+/** The pages of topics. */
+package io.tidemark.cli.console.topics;

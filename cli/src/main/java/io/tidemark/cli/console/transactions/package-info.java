@@ -1,0 +1,2 @@
+/** The page of open transactions. */
+package io.tidemark.cli.console.transactions;

@@ -1,0 +1,8 @@
+package io.tidemark.cli.console.view;
+
+/** A part of a whole, for the template {@code bar}. It only illustrates: the figure stands beside it as text. */
+public record Bar(double percent) {
+    public static Bar of(double part, double whole) {
+        return new Bar(whole <= 0 ? 0 : Math.max(0, Math.min(1000, Math.round(1000 * part / whole))) / 10.0);
+    }
+}

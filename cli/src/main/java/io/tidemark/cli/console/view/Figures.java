@@ -1,0 +1,28 @@
+package io.tidemark.cli.console.view;
+
+import io.tidemark.cli.support.Units;
+import java.util.Locale;
+
+/** Numbers on a page, beside those of {@link Units}. */
+public final class Figures {
+    /** In place of a figure that is not known. */
+    public static final String UNKNOWN = "–";
+
+    private Figures() {}
+
+    /** 1.5 kB/s. */
+    public static String bytesPerSecond(double rate) {
+        return Units.bytes(Math.round(rate)) + "/s";
+    }
+
+    /** 0.5/s, 1,234/s. */
+    public static String perSecond(double rate) {
+        return (rate > 0 && rate < 10 ? String.format(Locale.ROOT, "%.1f", rate) : Units.count(Math.round(rate)))
+                + "/s";
+    }
+
+    /** 1 topic, 2,000 topics. */
+    public static String count(long count, String noun) {
+        return Units.count(count) + " " + noun + (count == 1 ? "" : "s");
+    }
+}

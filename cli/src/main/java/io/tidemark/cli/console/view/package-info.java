@@ -1,0 +1,2 @@
+/** The parts that pages share: states, bars, charts and tables. */
+package io.tidemark.cli.console.view;
