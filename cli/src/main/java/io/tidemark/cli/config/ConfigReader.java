@@ -17,9 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** Asks brokers for the settings in force. Blocks; what fails is a {@link CommandFailure}. */
-final class ConfigReader {
+public final class ConfigReader {
     static final Listing<ConfigEntry> LISTING = Listing.<ConfigEntry>of(ConfigReader::json, ConfigEntry::key)
             .text("KEY", ConfigEntry::key)
             .text("SOURCE", entry -> Output.word(entry.source()))
@@ -46,30 +47,39 @@ final class ConfigReader {
     List<ConfigEntry> read(ConfigTarget.Kind kind, String name) {
         return switch (kind) {
             case broker -> cluster.answer(WHAT, admin.describeConfigs(address(name)));
-            case cluster -> shared(cluster.answer(WHAT, admin.describeConfigs(controller())));
-            case topic -> shared(cluster.answer(WHAT, admin.describeConfigs(controller(), name)));
+            case cluster -> shared(cluster.answer(WHAT, admin.describeConfigs(controller(metadata))));
+            case topic -> cluster.answer(WHAT, ofTopic(admin, metadata, name));
             case group -> cluster.answer(WHAT, admin.describeGroupSettings(name));
             case loggers -> cluster.answer(WHAT, admin.describeLogLevels(address(name)));
         };
     }
 
-    /** Of the live broker with this id. */
-    Endpoint address(String brokerId) {
-        return live(ConfigTarget.brokerId(brokerId)).client();
+    /**
+     * Does not block.
+     *
+     * @param metadata names the live brokers and the controller; it needs no topics
+     */
+    public static CompletableFuture<List<ConfigEntry>> ofTopic(Admin admin, Metadata metadata, String name) {
+        return admin.describeConfigs(controller(metadata), name).thenApply(ConfigReader::shared);
     }
 
-    private Endpoint controller() {
-        return live(metadata.controllerId()).client();
+    /** Of the live broker with this id. */
+    Endpoint address(String brokerId) {
+        return live(metadata, ConfigTarget.brokerId(brokerId)).client();
+    }
+
+    private static Endpoint controller(Metadata metadata) {
+        return live(metadata, metadata.controllerId()).client();
     }
 
     /** What a restart of that broker would take from its file. */
     List<PendingSetting> pending(int brokerId) {
         return cluster.answer(
                 "cannot compare the file of broker " + brokerId,
-                admin.describePendingRestart(live(brokerId).client()));
+                admin.describePendingRestart(live(metadata, brokerId).client()));
     }
 
-    private Metadata.Broker live(int brokerId) {
+    private static Metadata.Broker live(Metadata metadata, int brokerId) {
         Metadata.Broker broker = metadata.brokers().get(brokerId);
         if (broker == null) {
             throw new CommandFailure(

@@ -103,7 +103,7 @@ final class PartitionDescribe implements Callable<Integer> {
         List<Row> rows = state.replicas().stream()
                 .map(id -> new Row(
                         id,
-                        role(state, id),
+                        Output.word(ReplicaRole.of(state, id)),
                         copy(held.get(id), partition),
                         lags.stream().filter(lag -> lag.brokerId() == id).findFirst()))
                 .toList();
@@ -125,16 +125,6 @@ final class PartitionDescribe implements Callable<Integer> {
                 : held.replicas().stream()
                         .filter(each -> each.partition().equals(partition))
                         .findFirst();
-    }
-
-    private static String role(Metadata.Partition state, int broker) {
-        if (state.isr().contains(broker)) {
-            return state.leader() == broker ? "leader" : "in-sync";
-        }
-        if (state.adding().contains(broker)) {
-            return "adding";
-        }
-        return state.eligible().contains(broker) ? "eligible" : "out-of-sync";
     }
 
     private static JsonObject json(Row row) {

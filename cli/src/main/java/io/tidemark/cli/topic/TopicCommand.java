@@ -55,7 +55,7 @@ public final class TopicCommand {
                         ListAll::json, Metadata.Topic::name)
                 .text("NAME", Metadata.Topic::name)
                 .number("PARTITIONS", topic -> topic.partitions().size())
-                .number("REPLICATION", ListAll::replicas);
+                .number("REPLICATION", TopicDescribe::replicationFactor);
 
         @Mixin
         private ClusterOptions cluster = new ClusterOptions();
@@ -81,19 +81,12 @@ public final class TopicCommand {
             return ExitCode.OK;
         }
 
-        private static int replicas(Metadata.Topic topic) {
-            return topic.partitions().values().stream()
-                    .mapToInt(Metadata.Partition::replicationFactor)
-                    .max()
-                    .orElse(0);
-        }
-
         private static JsonObject json(Metadata.Topic topic) {
             JsonObject json = new JsonObject();
             json.addProperty("name", topic.name());
             json.addProperty("topicId", topic.topicId());
             json.addProperty("partitions", topic.partitions().size());
-            json.addProperty("replicationFactor", replicas(topic));
+            json.addProperty("replicationFactor", TopicDescribe.replicationFactor(topic));
             return json;
         }
     }

@@ -60,7 +60,7 @@ public final class TopicDescribe implements Callable<Integer> {
 
     private int showHealth(Metadata.Topic topic) {
         SortedMap<Integer, Metadata.Partition> troubled = new TreeMap<>(topic.partitions());
-        troubled.values().removeIf(each -> !each.isOffline() && !each.isUnderMinIsr() && !each.isUnderReplicated());
+        troubled.values().removeIf(each -> !PartitionState.of(each).isProblem());
         JsonObject json = json(new Metadata.Topic(name, topic.error(), topic.topicId(), topic.configs(), troubled));
         json.addProperty("healthy", troubled.isEmpty());
         String head = "topic " + name + ": " + troubled.size() + " of "
@@ -81,16 +81,21 @@ public final class TopicDescribe implements Callable<Integer> {
     }
 
     public static String state(Metadata.Partition partition) {
-        if (partition.isOffline()) {
-            return "offline";
-        }
-        if (partition.isUnderMinIsr()) {
-            return "below min.insync.replicas=" + partition.minIsr();
-        }
-        if (partition.isUnderReplicated()) {
-            return "under-replicated";
-        }
-        return partition.isReassigning() ? "reassigning" : "ok";
+        return switch (PartitionState.of(partition)) {
+            case OFFLINE -> "offline";
+            case UNDER_MIN_ISR -> "below min.insync.replicas=" + partition.minIsr();
+            case UNDER_REPLICATED -> "under-replicated";
+            case REASSIGNING -> "reassigning";
+            case OK -> "ok";
+        };
+    }
+
+    /** If the partitions differ in it, the largest counts. */
+    public static int replicationFactor(Metadata.Topic topic) {
+        return topic.partitions().values().stream()
+                .mapToInt(Metadata.Partition::replicationFactor)
+                .max()
+                .orElse(0);
     }
 
     public static String joined(List<Integer> ids) {

@@ -11,12 +11,8 @@ import java.util.SortedMap;
  * @param line in the file; 0 for a cluster's topic
  */
 record TopicSpec(String name, int partitions, int replicationFactor, SortedMap<String, String> configs, int line) {
-    /** If the partitions differ in their replication factor, the largest counts, as in {@code topic list}. */
     static TopicSpec of(Metadata.Topic topic) {
-        int replicationFactor = topic.partitions().values().stream()
-                .mapToInt(Metadata.Partition::replicationFactor)
-                .max()
-                .orElse(0);
-        return new TopicSpec(topic.name(), topic.partitions().size(), replicationFactor, topic.configs(), 0);
+        return new TopicSpec(
+                topic.name(), topic.partitions().size(), TopicDescribe.replicationFactor(topic), topic.configs(), 0);
     }
 }
