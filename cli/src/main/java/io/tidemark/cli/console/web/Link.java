@@ -10,7 +10,11 @@ import java.util.stream.Collectors;
  * The address of a page. All pages lie directly below the token, so a relative address carries it. Users' text goes into parameters only:
  * in a path, a group named {@code ..} would lead elsewhere.
  */
-public record Link(String path, Map<String, String> parameters) {
+public record Link(String path, Map<String, String> parameters, String fragment) {
+    public Link(String path, Map<String, String> parameters) {
+        this(path, parameters, "");
+    }
+
     public static Link to(String path) {
         return new Link(path, Map.of());
     }
@@ -19,11 +23,16 @@ public record Link(String path, Map<String, String> parameters) {
     public Link with(String name, Object value) {
         Map<String, String> changed = new LinkedHashMap<>(parameters);
         changed.put(name, value.toString());
-        return new Link(path, changed);
+        return new Link(path, changed, fragment);
     }
 
     public Link without(String name) {
         return with(name, "");
+    }
+
+    /** To the element with this id. */
+    public Link at(String id) {
+        return new Link(path, parameters, id);
     }
 
     @Override
@@ -32,7 +41,7 @@ public record Link(String path, Map<String, String> parameters) {
                 .filter(each -> !each.getValue().isEmpty())
                 .map(each -> encode(each.getKey()) + "=" + encode(each.getValue()))
                 .collect(Collectors.joining("&"));
-        return "./" + path + (query.isEmpty() ? "" : "?" + query);
+        return "./" + path + (query.isEmpty() ? "" : "?" + query) + (fragment.isEmpty() ? "" : "#" + fragment);
     }
 
     private static String encode(String text) {
