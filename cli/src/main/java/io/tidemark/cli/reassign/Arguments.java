@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads sizes, rates, brokers and partitions as operators type them. What cannot be read is a usage error. */
-final class Arguments {
+public final class Arguments {
+    /** The throttle unless one is given. */
+    public static final String DEFAULT_THROTTLE = "50MB";
+
     /** A lower throttle is more likely a mistaken unit than a wish. */
     static final long MIN_THROTTLE_BYTES_PER_SECOND = 1_000_000;
 
@@ -34,7 +37,7 @@ final class Arguments {
     }
 
     /** Bytes per second, or {@link ReassignmentSpec#UNTHROTTLED} for {@code none}. */
-    static long throttle(String text) {
+    public static long throttle(String text) {
         if (text.equals("none")) {
             return ReassignmentSpec.UNTHROTTLED;
         }

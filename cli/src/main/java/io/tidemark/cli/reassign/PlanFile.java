@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Plans as JSON or YAML files, in our format or Kafka's; docs/reassignment.md describes both. */
-final class PlanFile {
+public final class PlanFile {
     private static final int VERSION = 1;
     private static final int MAX_BYTES = 64_000_000;
     private static final TopicId NO_TOPIC = new TopicId(0, 0);
@@ -97,7 +97,7 @@ final class PlanFile {
     }
 
     /** Reads a plan for this cluster; fails the command if it is no plan, or one for another cluster. */
-    static Plan read(Path file, ClusterLayout layout, Consumer<String> notes) {
+    public static Plan read(Path file, ClusterLayout layout, Consumer<String> notes) {
         Plan plan = read(file, "a plan", "create one with tidemark reassign plan GOAL -f FILE", notes, root -> {
             if (root.has("topics") && !root.has("partitions") && !root.has("moves")) {
                 throw new CommandFailure(

@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** How partitions, moves and problems are written, the same in plan files and in every report. */
-final class PlanFormat {
+public final class PlanFormat {
     static final Listing<Plan.Problem> PROBLEMS = Listing.<Plan.Problem>of(
                     PlanFormat::problem, each -> PartitionName.of(each.partition()))
             .text("PARTITION", each -> PartitionName.of(each.partition()))
@@ -36,8 +36,13 @@ final class PlanFormat {
         return Units.count(number) + " " + thing + (number == 1 ? "" : "s");
     }
 
-    static String throttle(long bytesPerSecond) {
+    public static String throttle(long bytesPerSecond) {
         return bytesPerSecond == ReassignmentSpec.UNTHROTTLED ? "none" : Units.bytes(bytesPerSecond) + "/s";
+    }
+
+    /** Rounded up, since it is compared with a limit. */
+    public static String peak(double diskPercent) {
+        return (long) Math.ceil(diskPercent) + " %";
     }
 
     /** A clause to append; empty for the whole day. */
@@ -45,7 +50,7 @@ final class PlanFormat {
         return window.isAlways() ? "" : ", only " + window.text() + " UTC";
     }
 
-    static String time(long epochMs) {
+    public static String time(long epochMs) {
         return Instant.ofEpochMilli(epochMs).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 

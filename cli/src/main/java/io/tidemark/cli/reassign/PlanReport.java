@@ -35,9 +35,7 @@ final class PlanReport {
                     PlanEffect.Broker::change)
             .amount("IN", each -> Units.bytes(each.inBytes()))
             .amount("OUT", each -> Units.bytes(each.outBytes()))
-            .amount(
-                    "PEAK DISK",
-                    each -> each.peakDiskPercent() == 0 ? "-" : (long) Math.ceil(each.peakDiskPercent()) + " %");
+            .amount("PEAK DISK", each -> each.peakDiskPercent() == 0 ? "-" : PlanFormat.peak(each.peakDiskPercent()));
 
     private static final Listing<Map.Entry<String, PlanEffect.Change>> RACKS = shares(
             Listing.<Map.Entry<String, PlanEffect.Change>>of(PlanReport::rack, Map.Entry::getKey)

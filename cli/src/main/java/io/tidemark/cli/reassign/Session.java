@@ -7,10 +7,8 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.net.Metadata;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.CopyRate;
-import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
@@ -20,9 +18,6 @@ import io.tidemark.runtime.SystemClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One command's connection to the cluster and its output. A question that gets no answer fails the command. */
@@ -32,22 +27,11 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
     /** Between the two readings that a rate is made of. */
     static final Duration SAMPLE = Duration.ofSeconds(1);
 
-    /** A broker that takes longer to say what it holds is taken for silent. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-
-    /** The cluster now; all brokers are asked at once. */
+    /** The cluster now. */
     ClusterLayout layout() {
         List<ReassignmentStatus> reassignments = reassignments();
-        Metadata metadata = cluster.answer("cannot describe the cluster", admin.describeCluster());
-        List<CompletableFuture<Optional<BrokerReplicas>>> asked = metadata.brokers().values().stream()
-                .map(broker -> admin.describeReplicas(broker.client())
-                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                        .handle((report, silence) -> Optional.ofNullable(report)))
-                .toList();
-        return ClusterLayout.of(
-                metadata,
-                asked.stream().flatMap(answer -> answer.join().stream()).toList(),
-                reassignments);
+        return Layouts.read(
+                admin, cluster.answer("cannot describe the cluster", admin.describeCluster()), reassignments);
     }
 
     /** All that the controller knows, oldest first. */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** One reading of a reassignment, as it is shown. Bytes that are not known are shown as such, never as 0. */
-record StatusReport(CopyProgress progress, CopyRate rate) {
+public record StatusReport(CopyProgress progress, CopyRate rate) {
     static final Listing<ReassignmentStatus> REASSIGNMENTS = Listing.<ReassignmentStatus>of(
                     StatusReport::header, ReassignmentStatus::id)
             .text("ID", ReassignmentStatus::id)
@@ -41,7 +41,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
             .amount("LEFT OUT", each -> Units.bytes(each.outBytes()));
 
     /** What a broker has yet to receive and to send. */
-    private record Flow(int broker, long inBytes, long outBytes) {
+    public record Flow(int broker, long inBytes, long outBytes) {
         Flow plus(Flow other) {
             return new Flow(broker, inBytes + other.inBytes, outBytes + other.outBytes);
         }
@@ -55,7 +55,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         }
     }
 
-    ReassignmentStatus status() {
+    public ReassignmentStatus status() {
         return progress.status();
     }
 
@@ -147,7 +147,8 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         return json;
     }
 
-    private Collection<Flow> flows() {
+    /** By broker id, without the moves whose leader did not respond. */
+    public Collection<Flow> flows() {
         SortedMap<Integer, Flow> flows = new TreeMap<>();
         progress.moves().stream()
                 .filter(CopyProgress.Move::isKnown)
@@ -158,7 +159,8 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         return flows.values();
     }
 
-    private static long done(ReassignmentStatus status) {
+    /** How many partitions have reached their target. */
+    public static long done(ReassignmentStatus status) {
         return status.moves().stream()
                 .filter(move -> move.step() == ReassignmentStatus.Step.DONE)
                 .count();

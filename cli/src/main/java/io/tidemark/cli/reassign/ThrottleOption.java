@@ -7,7 +7,7 @@ final class ThrottleOption {
     @Option(
             names = "--throttle",
             paramLabel = "RATE",
-            defaultValue = "50MB",
+            defaultValue = Arguments.DEFAULT_THROTTLE,
             description = "per-broker limit on replica copy traffic per second, in each direction, with a unit (50MB,"
                     + " 400Mbit), or none; default ${DEFAULT-VALUE}")
     private String rate = "";

@@ -9,7 +9,6 @@ import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
 import io.tidemark.cli.support.Seconds;
 import io.tidemark.client.reassign.CopyProgress;
-import io.tidemark.client.reassign.CopyRate;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
@@ -45,38 +44,18 @@ final class Watch {
             description = "polling interval, at least 1s; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
-    /** A report and the time at which its sizes were read. */
-    private record Reading(StatusReport report, long atNs) {
-        static Reading first(Session session, ReassignmentStatus status) {
-            return new Reading(
-                    new StatusReport(CopyProgress.of(status, session.layout()), CopyRate.UNKNOWN),
-                    Session.CLOCK.monotonicNs());
-        }
-
-        Reading next(Session session) {
-            CopyProgress now = CopyProgress.of(session.status(report.status().id()), session.layout());
-            return new Reading(
-                    new StatusReport(now, report.rate().next(report.progress(), now, Session.secondsSince(atNs))),
-                    Session.CLOCK.monotonicNs());
-        }
-
-        boolean hasEnded() {
-            return report.status().state().hasEnded();
-        }
-    }
-
     boolean isWanted() {
         return wanted;
     }
 
     /** How it stands, from two readings if there is a rate to tell. */
     static StatusReport look(Session session, ReassignmentStatus status) {
-        Reading first = Reading.first(session, status);
+        Reading first = first(session, status);
         if (first.hasEnded()) {
             return first.report();
         }
         Pause.rest(Session.SAMPLE);
-        return first.next(session).report();
+        return next(session, first).report();
     }
 
     /** Follows it to its end and prints that; answers the exit code, which is OK for the expected end alone. */
@@ -96,7 +75,7 @@ final class Watch {
         long limitNs = command.commandLine().getParseResult().hasMatchedOption("--timeout")
                 ? session.cluster().timeout().toNanos()
                 : Long.MAX_VALUE;
-        Reading reading = Reading.first(session, status);
+        Reading reading = first(session, status);
         AtomicReference<String> line = new AtomicReference<>(reading.report().line());
         Map<TopicPartition, ReassignmentStatus.Step> told = new HashMap<>();
         try (Progress progress =
@@ -109,7 +88,7 @@ final class Watch {
                 long leftSeconds = TimeUnit.NANOSECONDS.toSeconds(limitNs - (Session.CLOCK.monotonicNs() - startNs));
                 Pause.rest(Duration.ofSeconds(Math.max(1, Math.min(intervalSeconds, leftSeconds))));
                 try {
-                    reading = reading.next(session);
+                    reading = next(session, reading);
                 } catch (CommandFailure failure) {
                     // A reassignment outlives a controller, and so does the wait for it.
                     if (failure.exitCode() != ExitCode.CANNOT_CONNECT && failure.exitCode() != ExitCode.TIMED_OUT) {
@@ -123,6 +102,14 @@ final class Watch {
             tellNews(reading.report().progress(), told, progress);
         }
         return reading.report();
+    }
+
+    private static Reading first(Session session, ReassignmentStatus status) {
+        return Reading.first(status, session.layout(), Session.CLOCK.monotonicNs());
+    }
+
+    private static Reading next(Session session, Reading last) {
+        return last.next(session.status(last.report().status().id()), session.layout(), Session.CLOCK.monotonicNs());
     }
 
     private static void tellNews(
