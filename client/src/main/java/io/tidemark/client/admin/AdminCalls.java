@@ -105,15 +105,19 @@ final class AdminCalls {
     CompletableFuture<Metadata> metadata(Wire.MetadataCall call) {
         return attempt(
                 Kind.QUESTION,
-                (broker, answer) -> broker.metadata(
-                        call,
-                        reply -> answer.accept(
-                                reply instanceof Reply.Value<Metadata> told
-                                                && told.value().brokers().isEmpty()
-                                        ? Reply.failed(
-                                                ErrorCode.BROKER_NOT_AVAILABLE,
-                                                "the broker has no cluster metadata yet")
-                                        : reply)));
+                (broker, answer) ->
+                        broker.metadata(call, reply -> cluster.loop().execute(() -> answer.accept(onMetadata(reply)))));
+    }
+
+    /** A listed broker may have been down for long, and its connection then waits up to two minutes before it tries again. */
+    private Reply<Metadata> onMetadata(Reply<Metadata> reply) {
+        if (reply instanceof Reply.Value<Metadata> told) {
+            if (told.value().brokers().isEmpty()) {
+                return Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "the broker has no cluster metadata yet");
+            }
+            told.value().brokers().values().forEach(broker -> cluster.reconnect(broker.client()));
+        }
+        return reply;
     }
 
     static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
@@ -160,6 +164,10 @@ final class AdminCalls {
         }
         Consumer<Reply<T>> answer = reply -> cluster.loop().execute(() -> onReply(each, number, reply));
         List<Endpoint> addresses = brokers.forAttempt(number);
+        if (number > 1) {
+            // While all brokers are down, no metadata can tell that one is back.
+            cluster.reconnect(addresses.get(0));
+        }
         if (addresses.size() == 1) {
             each.call().accept(cluster.at(addresses.get(0)), answer);
             return;

@@ -185,6 +185,11 @@ public final class ClusterClient {
         return connections.to(broker);
     }
 
+    /** Ends the backoff of a broken connection to this address, if there is one. */
+    public void reconnect(Endpoint broker) {
+        connections.reconnect(broker);
+    }
+
     /** Any broker; a different one each time. */
     public BrokerConnection any() {
         return connections.to(inTurn().get(0));

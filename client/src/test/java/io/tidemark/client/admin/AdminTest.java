@@ -135,6 +135,33 @@ final class AdminTest {
     }
 
     @Test
+    void shouldEndTheBackoffOfAConnectionWhenItRetries() {
+        broker.isBackingOff = true;
+
+        CompletableFuture<Metadata> told = admin.describeLiveBrokers();
+        loop.advance(Duration.ofSeconds(1));
+
+        assertThat(told).isCompleted();
+    }
+
+    @Test
+    void shouldEndTheBackoffOfAConnectionToABrokerThatIsListedAgain() {
+        Endpoint returned = new Endpoint("broker", 2);
+        broker.neighbour = new Broker();
+        broker.neighbour.isBackingOff = true;
+        CompletableFuture<Metadata> before = admin.describeClusterAt(returned);
+        loop.advance(Duration.ofSeconds(1));
+
+        broker.listed = returned;
+        CompletableFuture<Metadata> after =
+                admin.describeLiveBrokers().thenCompose(live -> admin.describeClusterAt(returned));
+        loop.advance(Duration.ofSeconds(1));
+
+        assertThat(errorOf(before)).isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
+        assertThat(after).isCompleted();
+    }
+
+    @Test
     void shouldFailPendingAndLaterCallsWhenItIsClosed() {
         broker.frozen = true;
         Endpoint address = new Endpoint("broker", 1);
@@ -183,6 +210,8 @@ final class AdminTest {
         private ErrorCode failure = ErrorCode.NONE;
         private int calls;
         private boolean frozen;
+        private boolean isBackingOff;
+        private Endpoint listed = new Endpoint("broker", 1);
         private Broker neighbour = this;
         private Message response =
                 CreateTopicResponse.newBuilder().setTopicId("topic-id").build();
@@ -192,7 +221,8 @@ final class AdminTest {
             if (frozen) {
                 return;
             }
-            answer.accept(failure == ErrorCode.NONE ? Reply.of(value) : Reply.failed(failure, "as told"));
+            ErrorCode error = isBackingOff ? ErrorCode.BROKER_NOT_AVAILABLE : failure;
+            answer.accept(error == ErrorCode.NONE ? Reply.of(value) : Reply.failed(error, "as told"));
         }
 
         @Override
@@ -203,7 +233,7 @@ final class AdminTest {
         @Override
         public void metadata(Wire.MetadataCall call, Consumer<Reply<Metadata>> answer) {
             TreeMap<Integer, Metadata.Broker> brokers = new TreeMap<>();
-            brokers.put(1, new Metadata.Broker(1, new Endpoint("broker", 1), null, ""));
+            brokers.put(1, new Metadata.Broker(1, listed, null, ""));
             answer(answer, new Metadata("cluster", 1, 1, 1, brokers, new TreeMap<>()));
         }
 
@@ -240,7 +270,9 @@ final class AdminTest {
         }
 
         @Override
-        public void reconnect() {}
+        public void reconnect() {
+            isBackingOff = false;
+        }
 
         @Override
         public void close() {}
