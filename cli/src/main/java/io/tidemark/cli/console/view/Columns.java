@@ -42,9 +42,10 @@ public final class Columns<T> {
         return plus(new Column<>(label, false, Comparator.comparing(value)));
     }
 
-    /** Sorts descending at first. */
+    /** Sorts descending at first. NaN, for what is not known, is the smallest. */
     public Columns<T> number(String label, ToDoubleFunction<T> value) {
-        return plus(new Column<>(label, true, Comparator.comparingDouble(value).reversed()));
+        // Negated rather than reversed, because NaN compares as the largest.
+        return plus(new Column<>(label, true, Comparator.comparingDouble(item -> -value.applyAsDouble(item))));
     }
 
     public Columns<T> unsorted(String label) {
@@ -68,7 +69,7 @@ public final class Columns<T> {
         boolean isReversed = request.flag("reverse");
         for (Column<T> column : columns) {
             Comparator<T> order = column.order;
-            boolean isChosen = column.label.equals(request.text("sort"));
+            boolean isChosen = order != null && column.label.equals(request.text("sort"));
             if (order != null && isChosen) {
                 sorted.sort(isReversed ? order.reversed() : order);
             }

@@ -7,6 +7,8 @@ import io.tidemark.text.internal.Escapes;
 import java.io.StringReader;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,6 @@ public final class Templates {
     private static final Mustache.Compiler COMPILER = Mustache.compiler()
             .strictSections(true)
             .nullValue("")
-            .emptyStringIsFalse(true)
             .withCollector(new Models())
             .withFormatter(
                     value -> value instanceof FieldValue field ? field.text() : Escapes.visible(value.toString()))
@@ -51,6 +52,13 @@ public final class Templates {
 
     /** The library's own would also look into the JDK's classes, where a text's {@code lines} would hide that of the model around it. */
     private static final class Models extends BasicCollector {
+        /** The library's own test for an empty text would write out the whole model of each section. */
+        @Override
+        public @Nullable Iterator<?> toIterator(Object value) {
+            Object text = value instanceof FieldValue field ? field.text() : value;
+            return "".equals(text) ? Collections.emptyIterator() : super.toIterator(value);
+        }
+
         @Override
         public Mustache.@Nullable VariableFetcher createFetcher(Object context, String name) {
             if (context instanceof Collection<?> && name.equals("any")) {

@@ -99,6 +99,7 @@ public final class WebServer implements AutoCloseable {
             return Response.text(HttpURLConnection.HTTP_FORBIDDEN, "refused: " + refusal.get());
         }
         if (!List.of("GET", "HEAD", "POST").contains(exchange.getRequestMethod())) {
+            exchange.getResponseHeaders().set("Allow", "GET, HEAD, POST");
             return Response.text(HttpURLConnection.HTTP_BAD_METHOD, "the console serves GET, HEAD and POST");
         }
         byte[] form = exchange.getRequestBody().readNBytes(MAX_FORM_BYTES + 1);

@@ -28,6 +28,8 @@
     return date.toLocaleTimeString("en-GB", { timeStyle: stepSeconds < 60 ? "medium" : "short" });
   }
 
+  const span = (first, last) => [Math.min(first, last - MIN_SPAN_SECONDS), last];
+
   function create(place, chart) {
     const format = UNITS[chart.unit];
     const reading = place.appendChild(document.createElement("output"));
@@ -46,7 +48,7 @@
       legend: { show: false },
       cursor: { y: false, drag: { x: false } },
       scales: {
-        x: { range: (_, min, max) => [Math.min(min, max - MIN_SPAN_SECONDS), max] },
+        x: { range: (_, min, max) => span(min ?? Infinity, max ?? Date.now() / 1000) },
         y: { range: (_, min, max) => [0, Math.max(4, max * 1.15)] },
       },
       axes: [
