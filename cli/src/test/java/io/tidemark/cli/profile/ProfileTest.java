@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -171,6 +172,54 @@ final class ProfileTest {
         assertThat(run("profile delete s")).startsWith("1 ").contains("system.yaml");
         environment.put("TIDEMARK_CONFIG", home.resolve("other.yaml").toString());
         assertThat(run("topic list")).startsWith("1 ").contains("no profile \"b\"", "other.yaml");
+    }
+
+    /** The options that a console with these arguments adds to its changes. */
+    private String connection(String arguments) throws Exception {
+        values("console" + arguments);
+        return ProfileOptions.connection(line.getSubcommands().get("console").getCommandSpec())
+                .options()
+                .entrySet()
+                .stream()
+                .map(option -> " " + option)
+                .collect(Collectors.joining());
+    }
+
+    // Fails if: the connection leaves out the profile, or the address that the profile gave
+    @Test
+    void shouldKeepAConsolesChangesOnItsClusterWhateverIsSelectedLater() throws Exception {
+        Files.writeString(file, "profiles:\n a: {bootstrap: 'a:1', tlsCa: /a.pem, tokenFile: /token}");
+        run("profile use a");
+        String connection = connection(" --token-file= --timeout 1m");
+
+        Files.writeString(
+                file,
+                "profiles:\n a: {bootstrap: 'edited:1', tokenFile: /token}\n b: {bootstrap: 'b:1', tlsCa: /ca.pem, tlsCert: /b.pem}");
+        run("profile use b");
+        environment.putAll(Map.of("TIDEMARK_PROFILE", "b", "TIDEMARK_BOOTSTRAP", "variable:1"));
+
+        assertThat(values("topic create t" + connection, "-b", "--tls-ca", "--tls-cert", "--token-file", "--timeout"))
+                .containsExactly("a:1", "/a.pem", "", "", "60");
+    }
+
+    @Test
+    void shouldKeepAConsoleWithoutAProfileWithoutOne() throws Exception {
+        String connection = connection(" -b x:1");
+
+        run("profile create b -b b:1 --tls-ca /b.pem");
+        run("profile use b");
+
+        assertThat(connection).isEqualTo(" --profile=none --bootstrap=x:1");
+        assertThat(values("topic create t" + connection, "-b", "--tls-ca")).containsExactly("x:1", "");
+    }
+
+    @Test
+    void shouldLetAConsoleChangeNothingInReadOnlyMode() throws Exception {
+        run("profile create p -b a:1 --read-only");
+
+        assertThat(values("console --profile p", "-b")).containsExactly("a:1");
+        assertThat(run("console --profile p --allow-changes")).startsWith("4 ").contains("profile p is read-only");
+        assertThat(run("console --read-only --allow-changes")).startsWith("4 ").contains("--read-only is given");
     }
 
     @ParameterizedTest

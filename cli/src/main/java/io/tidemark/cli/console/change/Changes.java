@@ -1,5 +1,6 @@
 package io.tidemark.cli.console.change;
 
+import io.tidemark.cli.console.view.Figures;
 import io.tidemark.cli.console.view.Status;
 import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Page;
@@ -7,9 +8,9 @@ import io.tidemark.cli.console.web.Request;
 import io.tidemark.cli.console.web.Routes;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
-import io.tidemark.cli.support.Units;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +28,9 @@ public final class Changes {
     /** An older dry run may no longer say what would happen. */
     static final Duration MAX_AGE = Duration.ofMinutes(10);
 
-    private static final int MAX_LINES = 300;
+    static final int MAX_LINES = 300;
+
+    private static final int LAST_LINES = 50;
     private static final String PATH = "change";
 
     private final boolean areAllowed;
@@ -41,15 +44,15 @@ public final class Changes {
     private final class Proposal {
         private final Change change;
         private final Invocation confirmed;
-        private final CommandRunner.Result dryRun;
+        private final Printed dryRun;
         private final long atMs = clock.wallMs();
         private final AtomicBoolean isStarted = new AtomicBoolean();
-        private volatile CommandRunner.@Nullable Result result;
+        private volatile @Nullable Printed result;
 
         Proposal(Change change) {
             this.change = change;
             this.confirmed = commands.confirmed(change.command());
-            this.dryRun = commands.run(change.command().flag("--dry-run"));
+            this.dryRun = Printed.of(commands.run(change.command().flag("--dry-run")));
         }
 
         boolean isOpen() {
@@ -57,7 +60,7 @@ public final class Changes {
         }
 
         Status status() {
-            CommandRunner.Result ended = result;
+            Printed ended = result;
             if (ended != null) {
                 return ended.isOk() ? Status.good("Done") : Status.bad("Ended with exit code " + ended.exitCode());
             } else if (isStarted.get()) {
@@ -79,12 +82,21 @@ public final class Changes {
             @Nullable Printed result,
             @Nullable Link apply) {}
 
-    private record Printed(List<String> lines, String more) {
+    /** How a command ended. Of a long output it keeps the start, and the end, which has the sum and the errors. */
+    private record Printed(int exitCode, List<String> lines) {
         static Printed of(CommandRunner.Result result) {
-            List<String> all = result.lines();
-            return all.size() <= MAX_LINES
-                    ? new Printed(all, "")
-                    : new Printed(all.subList(0, MAX_LINES), Units.count(all.size() - MAX_LINES));
+            List<String> lines = new ArrayList<>(result.lines());
+            if (lines.size() > MAX_LINES) {
+                List<String> middle = lines.subList(MAX_LINES - LAST_LINES, lines.size() - LAST_LINES);
+                String gap = "… " + Figures.count(middle.size(), "more line") + " …";
+                middle.clear();
+                middle.add(gap);
+            }
+            return new Printed(result.exitCode(), List.copyOf(lines));
+        }
+
+        boolean isOk() {
+            return exitCode == ExitCode.OK;
         }
     }
 
@@ -117,13 +129,12 @@ public final class Changes {
 
     private Page show(Request request) {
         Proposal proposal = find(request);
-        CommandRunner.Result result = proposal.result;
         View view = new View(
                 proposal.change,
                 proposal.status(),
                 commands.line(proposal.confirmed),
-                Printed.of(proposal.dryRun),
-                result == null ? null : Printed.of(result),
+                proposal.dryRun,
+                proposal.result,
                 proposal.isOpen() ? request.link() : null);
         return Page.of(proposal.change.section(), proposal.change.title(), "change", view);
     }
@@ -133,7 +144,7 @@ public final class Changes {
         requireAllowed();
         Proposal proposal = find(request);
         if (proposal.isOpen() && !proposal.isStarted.getAndSet(true)) {
-            proposal.result = commands.run(proposal.confirmed);
+            proposal.result = Printed.of(commands.run(proposal.confirmed));
             onChange.run();
         }
         return request.link();

@@ -1,0 +1,177 @@
+package io.tidemark.cli.console.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.cli.console.web.Link;
+import io.tidemark.cli.console.web.Page;
+import io.tidemark.cli.console.web.Request;
+import io.tidemark.cli.console.web.Response;
+import io.tidemark.cli.console.web.Routes;
+import io.tidemark.cli.console.web.Section;
+import io.tidemark.cli.console.web.Templates;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.core.testkit.ManualClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+final class ChangesTest {
+    private final ManualClock clock = new ManualClock();
+    private final Routes routes = new Routes();
+    private final List<String> events = new ArrayList<>();
+    private Runnable whileRunning = () -> {};
+
+    /** Prints its name, fails for the name "bad", and tells how it was run. */
+    @Command(name = "make")
+    private final class Make implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters
+        private String name;
+
+        @Option(names = "--dry-run")
+        private boolean isDryRun;
+
+        @Option(names = "--yes")
+        private boolean yes;
+
+        @Option(names = "--bootstrap", required = true)
+        private String bootstrap;
+
+        @Override
+        public Integer call() {
+            events.add((isDryRun ? "dry run" : "run") + (yes ? " confirmed" : "") + " at " + bootstrap);
+            whileRunning.run();
+            spec.commandLine().getOut().println(name);
+            spec.commandLine().getErr().println("a warning");
+            return name.equals("bad") ? ExitCode.FAILED : ExitCode.OK;
+        }
+    }
+
+    private void start(boolean areAllowed) {
+        CommandRunner commands = new CommandRunner(
+                word -> new CommandLine(CommandSpec.create()).addSubcommand(new Make()), Map.of("--bootstrap", "b:1"));
+        new Changes(areAllowed, commands, clock, routes, () -> events.add("refresh"))
+                .offer(
+                        "make",
+                        request -> new Change(
+                                Section.TOPICS,
+                                "Make",
+                                Invocation.of("make").argument(request.text("name")),
+                                Link.to("back"),
+                                Link.to("then")));
+    }
+
+    private Response post(String path, String parameters) {
+        return (Response)
+                routes.serve(Request.of(Request.Method.POST, path, parameters)).orElseThrow();
+    }
+
+    private String page(int id) {
+        Page page = (Page) routes.serve(Request.of(Request.Method.GET, "change", "id=" + id))
+                .orElseThrow();
+        return Templates.render(page.template(), page.model()).replace("&#x3D;", "=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"make", "change"})
+    void shouldRefuseWithoutTheFlag(String path) {
+        start(false);
+
+        assertThatThrownBy(() -> post(path, "name=a&id=1")).isInstanceOfSatisfying(CommandFailure.class, refusal -> {
+            assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);
+            assertThat(refusal.next()).contains("--allow-changes");
+        });
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void shouldShowTheDryRunAndTheLineBeforeItChangesAnything() {
+        start(true);
+
+        assertThat(routes.serve(Request.of(Request.Method.GET, "make", "name=a")))
+                .isEmpty();
+        assertThat(post("make", "name=%3Cb%3E").headers()).containsEntry("Location", "./change?id=1");
+
+        assertThat(page(1))
+                .contains("Nothing is changed yet", "&lt;b&gt;\na warning", "id=\"apply\"")
+                .contains("tidemark make &#39;&lt;b&gt;&#39; --yes --bootstrap=b:1");
+        assertThat(events).containsExactly("dry run at b:1");
+    }
+
+    @Test
+    void shouldApplyOnceHoweverOftenItIsClicked() {
+        start(true);
+        post("make", "name=a");
+        List<String> meanwhile = new ArrayList<>();
+        whileRunning = () -> {
+            post("change", "id=1");
+            meanwhile.add(page(1));
+        };
+
+        post("change", "id=1");
+        post("change", "id=1");
+
+        assertThat(events).containsExactly("dry run at b:1", "run confirmed at b:1", "refresh");
+        assertThat(meanwhile).singleElement().asString().contains("Running").doesNotContain("id=\"apply\"");
+        assertThat(page(1)).contains("Done", "./then").doesNotContain("id=\"apply\"");
+    }
+
+    @Test
+    void shouldNotApplyAfterADryRunThatFailed() {
+        start(true);
+        post("make", "name=bad");
+
+        post("change", "id=1");
+
+        assertThat(events).containsExactly("dry run at b:1");
+        assertThat(page(1)).contains("The dry run failed", "./back").doesNotContain("id=\"apply\"");
+    }
+
+    @Test
+    void shouldNotApplyAfterADryRunThatIsTooOld() {
+        start(true);
+        post("make", "name=a");
+        clock.advance(Changes.MAX_AGE);
+        assertThat(page(1)).contains("id=\"apply\"");
+
+        clock.advance(Duration.ofMillis(1));
+        post("change", "id=1");
+
+        assertThat(events).containsExactly("dry run at b:1");
+        assertThat(page(1)).contains("too old").doesNotContain("id=\"apply\"");
+    }
+
+    @Test
+    void shouldKeepOnlyTheLastChanges() {
+        start(true);
+        IntStream.rangeClosed(0, Changes.MAX_KEPT).forEach(unused -> post("make", "name=a"));
+
+        assertThatThrownBy(() -> post("change", "id=1")).hasMessageContaining("no such change");
+        assertThat(page(2)).contains("id=\"apply\"");
+    }
+
+    @Test
+    void shouldKeepTheErrorsAtTheEndOfALongOutput() {
+        start(true);
+
+        post("make", "name=first" + "%0Aline".repeat(Changes.MAX_LINES + 8));
+
+        assertThat(page(1)).containsSubsequence("first\n", "… 10 more lines …\n", "a warning\n");
+    }
+}
