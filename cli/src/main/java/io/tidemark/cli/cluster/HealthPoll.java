@@ -29,28 +29,49 @@ public final class HealthPoll {
      * @param limit for each broker's answer, if it is shorter than three seconds
      */
     public static ClusterHealth ask(Admin admin, Metadata any, Duration limit) {
-        Duration patience = limit.compareTo(PATIENCE) < 0 ? limit : PATIENCE;
-        SortedMap<Integer, CompletableFuture<Metadata>> asked = new TreeMap<>();
-        any.brokers()
-                .forEach((id, broker) -> asked.put(
-                        id,
-                        admin.describeClusterAt(broker.client())
-                                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)));
+        Duration patience = patience(limit);
+        SortedMap<Integer, CompletableFuture<Metadata>> asked = askViews(admin, any, patience);
         SortedMap<Integer, CompletableFuture<List<Finding>>> reported = new TreeMap<>();
         any.brokers().forEach((id, broker) -> reported.put(id, findingsOf(admin, broker, patience)));
         CompletableFuture<List<BrokerStatus>> described = admin.describeBrokers();
         CompletableFuture<Boolean> controllerAnswers = described
                 .handle((brokers, failure) -> failure == null || isRefusal(failure))
                 .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
-        SortedMap<Integer, Statement> statements = new TreeMap<>();
-        asked.forEach((id, answer) -> statements.put(id, statement(answer, patience)));
         SortedMap<Integer, List<Finding>> findings = new TreeMap<>();
         reported.forEach((id, response) -> findings.put(id, response.join()));
-        ClusterHealth health = ClusterHealth.of(any.brokers(), statements).withFindings(findings);
+        ClusterHealth health = judge(any, asked, patience).withFindings(findings);
         return controllerAnswers.join()
                 ? health.withUnresponsive(
                         described.exceptionally(refusal -> List.of()).join())
                 : health.withSilentController();
+    }
+
+    /** What {@link #ask} tells a caller without DESCRIBE on the cluster, but without the requests that would be refused and audited. */
+    public static ClusterHealth askWithoutClusterRight(Admin admin, Metadata any, Duration limit) {
+        Duration patience = patience(limit);
+        return judge(any, askViews(admin, any, patience), patience);
+    }
+
+    private static Duration patience(Duration limit) {
+        return limit.compareTo(PATIENCE) < 0 ? limit : PATIENCE;
+    }
+
+    private static SortedMap<Integer, CompletableFuture<Metadata>> askViews(
+            Admin admin, Metadata any, Duration patience) {
+        SortedMap<Integer, CompletableFuture<Metadata>> asked = new TreeMap<>();
+        any.brokers()
+                .forEach((id, broker) -> asked.put(
+                        id,
+                        admin.describeClusterAt(broker.client())
+                                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)));
+        return asked;
+    }
+
+    private static ClusterHealth judge(
+            Metadata any, SortedMap<Integer, CompletableFuture<Metadata>> asked, Duration patience) {
+        SortedMap<Integer, Statement> statements = new TreeMap<>();
+        asked.forEach((id, answer) -> statements.put(id, statement(answer, patience)));
+        return ClusterHealth.of(any.brokers(), statements);
     }
 
     /** None from an older version, or for a caller without the right. A silent broker is a problem already. */

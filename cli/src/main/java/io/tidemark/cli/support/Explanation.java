@@ -14,20 +14,31 @@ public final class Explanation {
      * @param tried the addresses that were tried
      */
     public static CommandFailure of(String what, String tried, TidemarkException failure) {
+        CommandFailure explained = explain(what, tried, failure);
+        explained.initCause(failure);
+        return explained;
+    }
+
+    private static CommandFailure explain(String what, String tried, TidemarkException failure) {
         if (failure.error() == ErrorCode.BROKER_NOT_AVAILABLE) {
             return new CommandFailure(
                     ExitCode.CANNOT_CONNECT,
                     what + ": no broker responded; tried " + tried + " (" + failure.getMessage() + ")",
                     "check that the cluster is running and that --bootstrap or TIDEMARK_BOOTSTRAP lists its brokers");
         }
-        if (failure.error() == ErrorCode.INVALID_REQUEST
-                && String.valueOf(failure.getMessage()).contains("UNIMPLEMENTED")) {
+        if (isUnknownCall(failure)) {
             return new CommandFailure(
                     ExitCode.FAILED,
                     what + ": " + failure.getMessage(),
                     "nothing was changed; the broker runs an older version, so upgrade it first");
         }
         return new CommandFailure(exitCode(failure.error()), what + ": " + failure.getMessage(), next(failure.error()));
+    }
+
+    /** Whether the broker's version lacks the call. */
+    public static boolean isUnknownCall(TidemarkException failure) {
+        return failure.error() == ErrorCode.INVALID_REQUEST
+                && String.valueOf(failure.getMessage()).contains("UNIMPLEMENTED");
     }
 
     /** The failure of a request that the command did not expect. */

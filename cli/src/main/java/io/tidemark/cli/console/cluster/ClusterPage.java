@@ -35,37 +35,68 @@ public final class ClusterPage {
 
     private ClusterPage() {}
 
+    /** The samples that the page is made of. */
+    record Samples(
+            Sample<Metadata> live,
+            Sample<Metadata> metadata,
+            Sample<ClusterHealth> health,
+            Sample<List<BrokerStatus>> known,
+            Sample<Storage> storage,
+            Sample<ClusterUsage> usage) {}
+
     public static void addTo(Context context) {
-        context.routes().get(Section.CLUSTER.path(), request -> show(context.watch()));
+        ClusterWatch watch = context.watch();
+        context.routes()
+                .get(
+                        Section.CLUSTER.path(),
+                        request -> page(
+                                new Samples(
+                                        watch.live(),
+                                        watch.metadata(),
+                                        watch.health(),
+                                        watch.known(),
+                                        watch.storage(),
+                                        watch.usage()),
+                                Outage.of(watch),
+                                throughput(watch),
+                                context.sampling().clock().wallMs()));
     }
 
-    private static Page show(ClusterWatch watch) {
-        Sample<ClusterHealth> health = watch.health();
-        Sample<Storage> storage = watch.storage();
-        Sample<ClusterUsage> usage = watch.usage();
+    static Page page(Samples samples, Map<Integer, Outage> outages, Chart throughput, long nowMs) {
         Rack.Facts facts = new Rack.Facts(
-                watch.live().find().orElse(Metadata.NONE),
-                watch.metadata().find().orElse(Metadata.NONE),
-                Outage.of(watch),
-                watch.known().find().orElse(List.of()).stream()
+                ClusterWatch.isUnreachable(samples.live, nowMs),
+                samples.live.find().orElse(Metadata.NONE),
+                samples.metadata.find().orElse(Metadata.NONE),
+                outages,
+                samples.known.find().orElse(List.of()).stream()
                         .collect(Collectors.toMap(BrokerStatus::id, broker -> broker)),
-                storage.find().map(Storage::brokers).orElse(new TreeMap<>()),
-                usage.find().map(ClusterUsage::byBroker).orElse(new TreeMap<>()));
+                samples.storage.find().map(Storage::brokers).orElse(new TreeMap<>()),
+                samples.usage.find().map(ClusterUsage::byBroker).orElse(new TreeMap<>()));
         List<Rack> racks = Rack.of(facts);
         int brokers = racks.stream().mapToInt(rack -> rack.brokers().size()).sum();
-        Map<String, Metadata.Topic> topics = facts.metadata().topics();
+        boolean isCurrent =
+                !facts.isUnreachable() && samples.health.failure() == null && !samples.health.isOverdue(nowMs);
         View view = new View(
                 facts.live().clusterId(),
-                health.map(Verdict::of).value(),
-                (brokers - facts.outages().size()) + " of " + brokers,
-                Units.count(topics.size()),
-                Units.count(topics.values().stream()
-                        .mapToLong(topic -> topic.partitions().size())
-                        .sum()),
-                storage.find().map(ClusterPage::stored).orElse(Figures.UNKNOWN),
-                usage.isRefused() ? null : throughput(watch),
+                samples.health
+                        .map(health -> isCurrent ? Verdict.of(health, outages.values()) : Verdict.unknown(health))
+                        .value(),
+                facts.isUnreachable() ? Figures.UNKNOWN : (brokers - outages.size()) + " of " + brokers,
+                samples.metadata
+                        .find()
+                        .map(metadata -> Units.count(metadata.topics().size()))
+                        .orElse(Figures.UNKNOWN),
+                samples.metadata.find().map(ClusterPage::partitions).orElse(Figures.UNKNOWN),
+                samples.storage.find().map(ClusterPage::stored).orElse(Figures.UNKNOWN),
+                samples.usage.value() == null ? null : throughput,
                 racks);
-        return Page.of(Section.CLUSTER, "Cluster", "cluster", view, health, storage, usage);
+        return Page.of(Section.CLUSTER, "Cluster", "cluster", view, samples.health, samples.storage, samples.usage);
+    }
+
+    private static String partitions(Metadata metadata) {
+        return Units.count(metadata.topics().values().stream()
+                .mapToLong(topic -> topic.partitions().size())
+                .sum());
     }
 
     private static String stored(Storage storage) {

@@ -46,8 +46,13 @@ record Rack(String name, List<Broker> brokers) {
     /** @param logs the size of the replicas in it; the bar is that of its file system */
     record Disk(String path, String logs, String free, Bar bar, boolean isLow) {}
 
-    /** What is known of the brokers. Maps are by broker id, and lack what the user may not see. */
+    /**
+     * What is known of the brokers. Maps are by broker id, and lack what the user may not see.
+     *
+     * @param isUnreachable whether all of it is from before the connection was lost
+     */
     record Facts(
+            boolean isUnreachable,
             Metadata live,
             Metadata metadata,
             Map<Integer, Outage> outages,
@@ -98,7 +103,9 @@ record Rack(String name, List<Broker> brokers) {
         Outage outage = facts.outages.get(id);
         Metadata.Broker live = facts.live.brokers().get(id);
         BrokerStatus known = facts.known.get(id);
-        if (live == null) {
+        if (facts.isUnreachable) {
+            return Status.neutral(live == null ? "Was down" : "Unknown");
+        } else if (live == null) {
             return Status.bad("Down");
         } else if (outage != null) {
             return Status.bad("No response");

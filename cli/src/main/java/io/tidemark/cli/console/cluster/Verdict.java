@@ -1,5 +1,6 @@
 package io.tidemark.cli.console.cluster;
 
+import io.tidemark.cli.console.sample.Outage;
 import io.tidemark.cli.console.view.Figures;
 import io.tidemark.cli.console.view.Status;
 import io.tidemark.cli.support.Units;
@@ -7,19 +8,25 @@ import io.tidemark.client.admin.ClusterHealth;
 import io.tidemark.client.admin.ClusterHealth.Kind;
 import io.tidemark.client.admin.ClusterHealth.Problem;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The verdict of {@code cluster health} in words: its problems by kind, each with what to do. */
 record Verdict(Status status, String summary, List<Group> groups) {
     private static final int EXAMPLES = 3;
 
+    private static final Set<Kind> LOST_BROKER =
+            Set.of(Kind.BROKER_MISSING, Kind.BROKER_SILENT, Kind.BROKER_UNRESPONSIVE);
+
     /** A lost broker comes first, because it is the cause of the rest. */
-    private static final Comparator<Kind> ORDER = Comparator.<Kind, Boolean>comparing(kind ->
-                    kind != Kind.BROKER_MISSING && kind != Kind.BROKER_SILENT && kind != Kind.BROKER_UNRESPONSIVE)
+    private static final Comparator<Kind> ORDER = Comparator.<Kind, Boolean>comparing(
+                    kind -> !LOST_BROKER.contains(kind))
             .thenComparing(Comparator.naturalOrder());
 
     /** @param more how many problems the examples leave out; empty for none */
@@ -28,19 +35,56 @@ record Verdict(Status status, String summary, List<Group> groups) {
     /** @param command empty if the problems' own texts name it */
     record Advice(String heading, String action, String command) {}
 
-    static Verdict of(ClusterHealth health) {
+    /** In place of a verdict that may no longer hold. */
+    static Verdict unknown(ClusterHealth last) {
+        return new Verdict(
+                Status.neutral("Unknown"),
+                "The cluster cannot be checked now. The last check found "
+                        + (last.isHealthy()
+                                ? "no problem"
+                                : Figures.count(last.problems().size(), "problem")) + ".",
+                List.of());
+    }
+
+    /** @param outages may name a broker that the health does not: one that has only just failed, or that has no replicas */
+    static Verdict of(ClusterHealth health, Collection<Outage> outages) {
+        List<Problem> unmentioned = unmentioned(health, outages);
         List<Group> groups = new ArrayList<>();
-        add(groups, health.problems(), Status.Level.BAD);
+        add(
+                groups,
+                Stream.concat(health.problems().stream(), unmentioned.stream()).toList(),
+                Status.Level.BAD);
         add(groups, health.warnings(), Status.Level.WARNING);
-        return health.isHealthy()
+        if (!health.isHealthy()) {
+            int count = health.problems().size() + unmentioned.size();
+            return new Verdict(
+                    Status.bad("Not healthy"),
+                    Figures.count(count, "problem") + "." + (count > 1 ? " Start with the first." : ""),
+                    groups);
+        }
+        return unmentioned.isEmpty()
                 ? new Verdict(
                         Status.good("Healthy"),
                         "All brokers respond, and every partition that you may see has a leader and all its replicas in sync.",
                         groups)
                 : new Verdict(
-                        Status.bad("Not healthy"),
-                        Figures.count(health.problems().size(), "problem") + ". Start with the first.",
+                        Status.warning("Needs attention"),
+                        "The last check found no partition affected, of those that you may see.",
                         groups);
+    }
+
+    private static List<Problem> unmentioned(ClusterHealth health, Collection<Outage> outages) {
+        Set<String> mentioned = health.problems().stream()
+                .filter(problem -> LOST_BROKER.contains(problem.kind()))
+                .map(Problem::subject)
+                .collect(Collectors.toSet());
+        return outages.stream()
+                .map(outage -> new Problem(
+                        Kind.BROKER_MISSING,
+                        Integer.toString(outage.brokerId()),
+                        "broker " + outage.brokerId() + " " + outage.state()))
+                .filter(problem -> !mentioned.contains(problem.subject()))
+                .toList();
     }
 
     private static void add(List<Group> groups, List<Problem> problems, Status.Level level) {

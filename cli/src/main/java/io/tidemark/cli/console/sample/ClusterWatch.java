@@ -1,6 +1,7 @@
 package io.tidemark.cli.console.sample;
 
 import io.tidemark.cli.cluster.HealthPoll;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ClusterHealth;
 import io.tidemark.client.admin.ClusterUsage;
@@ -8,6 +9,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ClientUsage;
+import io.tidemark.model.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,9 @@ import java.util.function.ToDoubleFunction;
 public final class ClusterWatch {
     private static final Duration LIVE_PERIOD = Duration.ofMillis(500);
     private static final Duration PERIOD = Duration.ofSeconds(2);
+
+    /** A client retries until its timeout, so the time without a response tells of a lost connection sooner than a failure does. */
+    private static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(4);
 
     /** For one broker's list of replicas. */
     private static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(3);
@@ -48,10 +53,14 @@ public final class ClusterWatch {
         this.admin = admin;
         this.sampling = sampling;
         this.lastLive = first;
-        this.live = sampling.every(LIVE_PERIOD, "the list of live brokers", this::readLive);
-        this.checked = sampling.every(PERIOD, "the topics and the cluster's health", () -> check(timeout));
+        this.live = sampling.start(
+                Pace.steady(LIVE_PERIOD),
+                Sample.of("the list of live brokers", first, sampling.clock().wallMs()),
+                this::readLive);
+        // A sampler starts at once, so it must come after those that it reads.
         this.known = sampling.every(
                 PERIOD, "the states of brokers", () -> admin.describeBrokers().join());
+        this.checked = sampling.every(PERIOD, "the topics and the cluster's health", () -> check(timeout));
         this.storage = sampling.every(PERIOD, "sizes and rates", this::readStorage);
         this.usage = sampling.every(PERIOD, "the clients' throughput", this::readUsage);
     }
@@ -59,6 +68,11 @@ public final class ClusterWatch {
     /** Without topics, so it is cheap in a cluster of any size, and the first to show a lost broker or connection. */
     public Sample<Metadata> live() {
         return live.latest();
+    }
+
+    /** @param live as {@link #live} returned it */
+    public static boolean isUnreachable(Sample<?> live, long nowMs) {
+        return live.failure() != null || nowMs - live.atMs() > UNREACHABLE_AFTER.toMillis();
     }
 
     /** With the topics that the user may see. */
@@ -116,13 +130,24 @@ public final class ClusterWatch {
     }
 
     private Checked check(Duration timeout) {
-        ClusterHealth health = HealthPoll.ask(admin, admin.describeLiveBrokers().join(), timeout);
+        Metadata now = admin.describeLiveBrokers().join();
+        ClusterHealth health = known().isRefused()
+                ? HealthPoll.askWithoutClusterRight(admin, now, timeout)
+                : HealthPoll.ask(admin, now, timeout);
         return new Checked(
                 health,
                 health.newestMetadata().orElseGet(() -> admin.describeCluster().join()));
     }
 
+    /** Brokers audit each refusal, so only the sampler of {@link #known} finds out whether the user has the right. */
+    private void requireClusterRight() {
+        if (known().isRefused()) {
+            throw new TidemarkException(ErrorCode.AUTHORIZATION_FAILED, "DESCRIBE on the cluster is needed");
+        }
+    }
+
     private Storage readStorage() {
+        requireClusterRight();
         Map<Integer, CompletableFuture<BrokerReplicas>> asked = new TreeMap<>();
         for (Metadata.Broker broker :
                 admin.describeLiveBrokers().join().brokers().values()) {
@@ -145,6 +170,7 @@ public final class ClusterWatch {
     }
 
     private ClusterUsage readUsage() {
+        requireClusterRight();
         ClusterUsage now = admin.surveyUsage(Set.of()).join();
         long nowMs = sampling.clock().wallMs();
         bytesIn.add(nowMs, sum(now, ClientUsage::bytesInPerSecond));

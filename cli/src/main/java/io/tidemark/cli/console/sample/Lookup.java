@@ -26,9 +26,13 @@ public final class Lookup<K, T> {
     private final Map<K, Entry> entries = new LinkedHashMap<>();
 
     private final class Entry {
+        private final Pace pace = Pace.adaptive(period);
         private volatile Sample<T> latest = initial;
         private volatile long dueAtNs = clock.monotonicNs();
         private CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
+
+        /** Whether the cluster has changed since the last read began. */
+        private boolean isOutdated;
     }
 
     Lookup(
@@ -50,7 +54,8 @@ public final class Lookup<K, T> {
         CompletableFuture<?> started = CompletableFuture.completedFuture(null);
         synchronized (this) {
             entry = use(key);
-            if (entry.reading.isDone() && clock.monotonicNs() - entry.dueAtNs >= 0) {
+            if (entry.reading.isDone() && (entry.isOutdated || clock.monotonicNs() - entry.dueAtNs >= 0)) {
+                entry.isOutdated = false;
                 entry.reading = CompletableFuture.runAsync(() -> read(key, entry), threads);
                 started = entry.reading.copy();
             }
@@ -60,7 +65,7 @@ public final class Lookup<K, T> {
     }
 
     synchronized void refresh() {
-        entries.values().forEach(entry -> entry.dueAtNs = clock.monotonicNs());
+        entries.values().forEach(entry -> entry.isOutdated = true);
     }
 
     private Entry use(K key) {
@@ -78,7 +83,8 @@ public final class Lookup<K, T> {
         entry.latest = read.apply(key, entry.latest);
         long endNs = clock.monotonicNs();
         entry.dueAtNs = endNs
-                + Pace.pause(entry.latest, period, Duration.ofNanos(endNs - startNs))
+                + entry.pace
+                        .pause(entry.latest, Duration.ofNanos(endNs - startNs))
                         .toNanos();
     }
 }

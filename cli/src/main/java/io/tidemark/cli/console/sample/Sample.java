@@ -1,6 +1,9 @@
 package io.tidemark.cli.console.sample;
 
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Explanation;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.model.ErrorCode;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +34,22 @@ public record Sample<T>(
         return new Sample<>(what, value == null ? null : part.apply(value), atMs, failure, isRefused);
     }
 
-    /** A user who has lost a right must not go on seeing what it showed. */
-    Sample<T> refused(CommandFailure why) {
-        return new Sample<>(what, null, 0, why, true);
+    /** Whether the brokers' version cannot tell it. */
+    public boolean isUnsupported() {
+        return failure != null
+                && failure.getCause() instanceof TidemarkException cause
+                && Explanation.isUnknownCall(cause);
     }
 
+    /** Whether even the longest pause does not explain its age. */
+    public boolean isOverdue(long nowMs) {
+        return nowMs - atMs > Pace.MAX_PAUSE.multipliedBy(2).toMillis();
+    }
+
+    /** Keeps the value, except that a user who has lost a right must not go on seeing what it showed. */
     Sample<T> failed(CommandFailure why) {
-        return new Sample<>(what, value, atMs, why, false);
+        return why.getCause() instanceof TidemarkException cause && cause.error() == ErrorCode.AUTHORIZATION_FAILED
+                ? new Sample<>(what, null, 0, why, true)
+                : new Sample<>(what, value, atMs, why, false);
     }
 }

@@ -13,16 +13,16 @@ public final class Sampler<T> {
     static final Duration FIRST_WAIT = Duration.ofSeconds(2);
 
     private final Clock clock;
-    private final Duration period;
+    private final Pace pace;
     private final UnaryOperator<Sample<T>> read;
     private final Semaphore refreshes = new Semaphore(0);
     private final CompletableFuture<Boolean> firstRead =
             new CompletableFuture<Boolean>().completeOnTimeout(false, FIRST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     private volatile Sample<T> latest;
 
-    Sampler(Clock clock, Duration period, Sample<T> initial, UnaryOperator<Sample<T>> read) {
+    Sampler(Clock clock, Pace pace, Sample<T> initial, UnaryOperator<Sample<T>> read) {
         this.clock = clock;
-        this.period = period;
+        this.pace = pace;
         this.latest = initial;
         this.read = read;
     }
@@ -45,7 +45,7 @@ public final class Sampler<T> {
                 long startNs = clock.monotonicNs();
                 latest = read.apply(latest);
                 firstRead.complete(true);
-                Duration pause = Pace.pause(latest, period, Duration.ofNanos(clock.monotonicNs() - startNs));
+                Duration pause = pace.pause(latest, Duration.ofNanos(clock.monotonicNs() - startNs));
                 boolean unused = refreshes.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {

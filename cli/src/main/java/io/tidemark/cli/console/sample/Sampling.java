@@ -4,7 +4,6 @@ import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Explanation;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,11 @@ public final class Sampling implements AutoCloseable {
 
     /** Reads from now on, whether or not anybody looks: for what has a history. */
     public <T> Sampler<T> every(Duration period, String what, Supplier<T> read) {
-        Sampler<T> sampler = new Sampler<>(clock, period, Sample.none(what), last -> next(last, read));
+        return start(Pace.adaptive(period), Sample.none(what), read);
+    }
+
+    <T> Sampler<T> start(Pace pace, Sample<T> initial, Supplier<T> read) {
+        Sampler<T> sampler = new Sampler<>(clock, pace, initial, last -> next(last, read));
         refreshes.add(sampler::refresh);
         threads.execute(sampler::run);
         return sampler;
@@ -74,8 +77,7 @@ public final class Sampling implements AutoCloseable {
     private <T> Sample<T> failed(Sample<T> last, Throwable cause) {
         String what = "cannot read " + last.what();
         if (cause instanceof TidemarkException failure) {
-            CommandFailure explained = Explanation.of(what, bootstrap, failure);
-            return failure.error() == ErrorCode.AUTHORIZATION_FAILED ? last.refused(explained) : last.failed(explained);
+            return last.failed(Explanation.of(what, bootstrap, failure));
         }
         if (cause instanceof CommandFailure failure) {
             return last.failed(failure);

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class Storage {
     static final Storage NONE = new Storage(new TreeMap<>(), 0);
 
+    /** Over less time, as between a read and the one that a change prompts, a single batch would make a spike. */
+    private static final double MIN_SECONDS = 0.5;
+
     private final SortedMap<Integer, BrokerReplicas> brokers;
     private final long atNs;
     private final Map<TopicPartition, Leader> leaders = new HashMap<>();
@@ -68,7 +71,8 @@ public final class Storage {
         double seconds = (nowNs - atNs) / 1e9;
         now.forEach((id, broker) -> broker.replicas().forEach(replica -> {
             if (replica.role() == BrokerReplicas.Role.LEADER) {
-                next.leaders.put(replica.partition(), new Leader(id, replica, rate(id, replica, seconds)));
+                next.leaders.merge(
+                        replica.partition(), new Leader(id, replica, rate(id, replica, seconds)), Storage::current);
             }
             if (replica.role() != BrokerReplicas.Role.STRAY) {
                 next.count(replica, new Totals(0, replica.sizeBytes(), null));
@@ -78,6 +82,11 @@ public final class Storage {
                 .values()
                 .forEach(leader -> next.count(leader.replica, new Totals(leader.replica.sizeBytes(), 0, leader.rate)));
         return next;
+    }
+
+    /** A broker that was cut off may still take itself for the leader, but it commits nothing. */
+    private static Leader current(Leader one, Leader other) {
+        return other.replica.highWatermark() > one.replica.highWatermark() ? other : one;
     }
 
     private void count(BrokerReplicas.Replica replica, Totals part) {
@@ -90,12 +99,15 @@ public final class Storage {
         if (before == null || before.brokerId != brokerId) {
             return null;
         }
+        if (seconds < MIN_SECONDS) {
+            return before.rate;
+        }
         long bytes = now.endPosition() - before.replica.endPosition();
         long records = now.logEndOffset() - before.replica.logEndOffset();
         return bytes < 0 || records < 0 ? null : new Rate(bytes / seconds, records / seconds);
     }
 
-    /** Those that responded. They also name topics that the user may not see, so pages take names from the metadata. */
+    /** Those that responded, with their replicas of the topics that the user may see. */
     public SortedMap<Integer, BrokerReplicas> brokers() {
         return brokers;
     }

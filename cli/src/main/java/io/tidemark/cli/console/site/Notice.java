@@ -1,14 +1,16 @@
 package io.tidemark.cli.console.site;
 
-import io.tidemark.cli.console.sample.Pace;
+import io.tidemark.cli.console.sample.ClusterWatch;
+import io.tidemark.cli.console.sample.Outage;
 import io.tidemark.cli.console.sample.Sample;
 import io.tidemark.cli.console.view.Status;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Units;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Tells above a page that what it shows is old or incomplete.
@@ -16,19 +18,33 @@ import java.util.Optional;
  * @param age a sentence; apart from the rest, because it changes every second and a screen reader must not repeat it
  */
 record Notice(Status status, String age, String detail) {
-    /** A client retries until its timeout, so the time without a response tells of a lost connection sooner than a failure does. */
-    static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(4);
+    private static final int MAX_NAMED_BROKERS = 10;
 
-    private static final Duration OVERDUE_AFTER = Pace.MAX_PAUSE.multipliedBy(2);
-
-    static boolean isUnreachable(Sample<?> live, long nowMs) {
-        return live.failure() != null || nowMs - live.atMs() > UNREACHABLE_AFTER.toMillis();
+    /** Such as "Broker 2 is down." or "Brokers 2, 3 are down. Broker 4 does not respond."; empty without an outage. */
+    static String headline(Collection<Outage> outages) {
+        List<String> sentences = new ArrayList<>();
+        outages.stream()
+                .collect(Collectors.partitioningBy(Outage::isRegistered))
+                .forEach((isRegistered, same) -> {
+                    String ids = same.stream()
+                            .limit(MAX_NAMED_BROKERS)
+                            .map(outage -> Integer.toString(outage.brokerId()))
+                            .collect(Collectors.joining(", "));
+                    if (same.size() == 1) {
+                        sentences.add("Broker " + ids + " " + same.get(0).state() + ".");
+                    } else if (!same.isEmpty()) {
+                        int more = same.size() - MAX_NAMED_BROKERS;
+                        sentences.add("Brokers " + ids + (more > 0 ? " and " + more + " more" : "")
+                                + (isRegistered ? " do not respond." : " are down."));
+                    }
+                });
+        return String.join(" ", sentences);
     }
 
     /** While the cluster is unreachable, one notice stands for all failures. */
     static List<Notice> of(Sample<?> live, List<Sample<?>> basis, long nowMs) {
         List<Notice> notices = new ArrayList<>();
-        boolean isUnreachable = isUnreachable(live, nowMs);
+        boolean isUnreachable = ClusterWatch.isUnreachable(live, nowMs);
         if (isUnreachable) {
             Sample<?> oldest = live;
             for (Sample<?> sample : basis) {
@@ -39,23 +55,32 @@ record Notice(Status status, String age, String detail) {
                     age("This page shows what was known", oldest, nowMs),
                     "The console keeps trying. " + detail(live)));
         }
-        for (Sample<?> sample : basis) {
-            if (sample.isRefused()) {
-                notices.add(
-                        new Notice(Status.neutral("You lack the right to see " + sample.what()), "", message(sample)));
-            } else if (!isUnreachable) {
-                about(sample, nowMs).ifPresent(notices::add);
-            }
+        refusal(basis.stream().filter(Sample::isRefused).toList()).ifPresent(notices::add);
+        if (!isUnreachable) {
+            basis.stream()
+                    .filter(sample -> !sample.isRefused())
+                    .forEach(sample -> about(sample, nowMs).ifPresent(notices::add));
         }
         return notices.stream().distinct().toList();
     }
 
+    /** One for all, because a user with few rights sees it all the time. */
+    private static Optional<Notice> refusal(List<Sample<?>> refused) {
+        String what = refused.stream().map(Sample::what).distinct().collect(Collectors.joining(", or "));
+        return refused.stream()
+                .findFirst()
+                .map(first -> new Notice(Status.neutral("You lack the right to see " + what), "", message(first)));
+    }
+
     private static Optional<Notice> about(Sample<?> sample, long nowMs) {
         String age = age("This page shows what was read", sample, nowMs);
-        if (sample.failure() != null) {
+        if (sample.isUnsupported()) {
+            return Optional.of(
+                    new Notice(Status.neutral("The brokers' version does not report " + sample.what()), age, ""));
+        } else if (sample.failure() != null) {
             return Optional.of(new Notice(Status.warning("Cannot read " + sample.what()), age, detail(sample)));
         }
-        boolean isAwaited = sample.value() == null || nowMs - sample.atMs() > OVERDUE_AFTER.toMillis();
+        boolean isAwaited = sample.value() == null || sample.isOverdue(nowMs);
         return isAwaited ? Optional.of(new Notice(Status.busy("Reading " + sample.what()), age, "")) : Optional.empty();
     }
 

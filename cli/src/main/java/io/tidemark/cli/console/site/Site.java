@@ -1,5 +1,6 @@
 package io.tidemark.cli.console.site;
 
+import io.tidemark.cli.console.sample.ClusterWatch;
 import io.tidemark.cli.console.sample.Outage;
 import io.tidemark.cli.console.sample.Sample;
 import io.tidemark.cli.console.view.Status;
@@ -16,7 +17,6 @@ import io.tidemark.cli.support.Output;
 import io.tidemark.client.net.Metadata;
 import java.net.HttpURLConnection;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ public final class Site {
             List<Entry> navigation,
             Status connection,
             boolean allowsChanges,
-            Collection<Outage> outages,
+            String outages,
             List<Notice> notices,
             Object content) {}
 
@@ -117,9 +117,9 @@ public final class Site {
                         title,
                         name,
                         navigation,
-                        Notice.isUnreachable(live, nowMs) ? Status.bad("Unreachable") : Status.good("Connected"),
+                        ClusterWatch.isUnreachable(live, nowMs) ? Status.bad("Unreachable") : Status.good("Connected"),
                         context.changes().areAllowed(),
-                        Outage.of(context.watch()).values(),
+                        Notice.headline(Outage.of(context.watch()).values()),
                         Notice.of(live, basis, nowMs),
                         content));
     }
