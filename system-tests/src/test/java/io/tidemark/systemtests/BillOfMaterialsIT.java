@@ -49,6 +49,8 @@ final class BillOfMaterialsIT {
                 .anyMatch(purl -> purl.matches("pkg:maven/io.netty/netty-codec-http2@\\d.*"));
         assertThat(licenseOf("slf4j-api-")).content().contains("QOS.ch", "Permission is hereby granted");
         assertThat(licenseOf("zstd-jni-")).content().contains("Karavelov", "Redistributions in binary form");
+        assertThat(licenseOf("jmustache-")).content().contains("Bayne", "Redistributions in binary form");
+        assertThat(licenseOf("uplot-")).content().contains("Sorokin", "Permission is hereby granted");
         assertThat(licenseOf("picocli-")).content().contains("Apache-2.0.txt");
         assertThat(home.resolve("licenses/Apache-2.0.txt")).hasSameTextualContentAs(home.resolve("LICENSE"));
     }
