@@ -35,6 +35,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <tidemark.kafka.version>3.9.1</tidemark.kafka.version>
     <tidemark.kafka.newest>4.4.0</tidemark.kafka.newest>
+    <selenium.version>4.53.0</selenium.version>
     <jmh.version>1.37</jmh.version>
     <!-- What a module adds to the options of ErrorProne. -->
     <tidemark.errorprone.more/>

@@ -93,6 +93,16 @@ offer_shells() {
   fi
 }
 
+# Installs the browser in which the console is tested, if it can; never ends the script. Outside CI, its tests are skipped without it.
+offer_browser() {
+  ! { command -v chromium && command -v chromedriver; } >/dev/null || return 0
+  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+    say "installing chromium and chromium-driver for the console's tests"
+    ! (install_python_packages chromium chromium-driver) || return 0
+  fi
+  say "the console's tests in a browser need Debian's Chromium: sudo apt-get update && sudo apt-get install chromium chromium-driver"
+}
+
 # Without a network it gives up after a while.
 install_python_packages() {
   export DEBIAN_FRONTEND=noninteractive

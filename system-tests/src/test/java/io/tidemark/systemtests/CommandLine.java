@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The installed {@code tidemark} command, as a person would call it. */
-final class CommandLine {
+public final class CommandLine {
     private static final int CHECK_FAILED = 2;
 
     private final Path command;
@@ -45,12 +45,12 @@ final class CommandLine {
      * Runs commands in this JVM, which saves a second for each. Brokers and ZooKeeper are still processes of the distribution, and so is
      * {@code consume}, which closes the standard output of its process.
      */
-    static CommandLine inThisJvm(Path scratch) {
+    public static CommandLine inThisJvm(Path scratch) {
         return new CommandLine(Path.of(System.getProperty("tidemark.home")), scratch, true);
     }
 
     /** A command for the caller to redirect and start. */
-    ProcessBuilder process(String... arguments) {
+    public ProcessBuilder process(String... arguments) {
         List<String> line = new ArrayList<>(List.of(command.toString()));
         line.addAll(List.of(arguments));
         return new ProcessBuilder(line);
@@ -61,7 +61,7 @@ final class CommandLine {
     }
 
     /** Runs a command that has to succeed; answers what it printed. */
-    String run(String... arguments) {
+    public String run(String... arguments) {
         return run(List.of(0), arguments);
     }
 
@@ -79,10 +79,10 @@ final class CommandLine {
     }
 
     /** How a command ended, and what it printed. */
-    record Result(int status, String out, String err) {}
+    public record Result(int status, String out, String err) {}
 
     /** Runs a command, however it ends. */
-    Result execute(String... arguments) {
+    public Result execute(String... arguments) {
         return inThisJvm && !arguments[0].equals("consume") ? executeHere(arguments) : executeAsProcess(arguments);
     }
 
