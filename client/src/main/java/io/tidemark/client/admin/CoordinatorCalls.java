@@ -54,6 +54,14 @@ final class CoordinatorCalls {
         this.describeTopic = describeTopic;
     }
 
+    /** Shares the connections and the known coordinators. */
+    CoordinatorCalls withTimeout(Duration other) {
+        if (other.isNegative() || other.isZero()) {
+            throw new IllegalArgumentException("the timeout must be positive, not " + other);
+        }
+        return new CoordinatorCalls(cluster, calls, futures, other, describeTopic);
+    }
+
     <T> CompletableFuture<T> call(String id, AdminRequest<?, ?, T> request) {
         return futures.start(result -> calls.call(id, request, timeout, reply -> AdminCalls.complete(result, reply)));
     }

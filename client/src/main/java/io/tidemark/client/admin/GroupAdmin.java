@@ -7,6 +7,7 @@ import io.tidemark.client.net.Wire;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,11 @@ public final class GroupAdmin {
 
     GroupAdmin(CoordinatorCalls calls) {
         this.calls = calls;
+    }
+
+    /** Returns a view that waits this long for a coordinator, instead of the admin's timeout. It is closed with the admin. */
+    public GroupAdmin withTimeout(Duration timeout) {
+        return new GroupAdmin(calls.withTimeout(timeout));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnDescription;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,11 @@ public final class TransactionAdmin {
     TransactionAdmin(AdminCalls leaders, CoordinatorCalls calls) {
         this.leaders = leaders;
         this.calls = calls;
+    }
+
+    /** Returns a view that waits this long for a coordinator, instead of the admin's timeout. It is closed with the admin. */
+    public TransactionAdmin withTimeout(Duration timeout) {
+        return new TransactionAdmin(leaders, calls.withTimeout(timeout));
     }
 
     /**

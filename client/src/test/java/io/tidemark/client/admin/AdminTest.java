@@ -96,6 +96,22 @@ final class AdminTest {
     }
 
     @Test
+    void shouldWaitForACoordinatorOnlyAsLongAsAViewAllows() {
+        broker.failure = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        Duration shorter = Duration.ofSeconds(1);
+        CompletableFuture<?> group = admin.groups().withTimeout(shorter).describe("billing");
+        CompletableFuture<?> transaction =
+                admin.transactions().withTimeout(shorter).describe("billing-1");
+        CompletableFuture<?> usual = admin.groups().describe("billing");
+
+        loop.advance(shorter.multipliedBy(2));
+
+        assertThat(group).isCompletedExceptionally();
+        assertThat(transaction).isCompletedExceptionally();
+        assertThat(usual).isNotDone();
+    }
+
+    @Test
     void shouldAnswerTheFirstOffsetThatIsLeft() {
         broker.response =
                 DeleteRecordsResponse.newBuilder().setLogStartOffset(7).build();
