@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Prints what {@code client top} has found. */
-final class UsageReport {
+public final class UsageReport {
     private static final Listing<Row> LISTING = Listing.<Row>of(
                     UsageReport::json, row -> row.usage().clientId())
             .text("USER", row -> name(row.usage().user()))
@@ -59,13 +59,25 @@ final class UsageReport {
         if (shown.size() < rows.size()) {
             output.progress(shown.size() + " of " + rows.size() + " rows; --limit shows more");
         }
-        usage.byBroker().forEach((id, each) -> {
-            if (each.omitted() > 0) {
-                output.progress("broker " + id + " lists " + Units.count(BrokerUsage.MAX_CLIENTS)
-                        + " clients, and leaves out " + Units.count(each.omitted()) + " lighter ones");
-            }
-        });
-        usage.missing().forEach((id, why) -> output.note("no figures from broker " + id + ": " + why));
+        omissions(usage).forEach(output::progress);
+        missing(usage).forEach(output::note);
+    }
+
+    /** A phrase for each broker that has more clients than it lists. */
+    public static List<String> omissions(ClusterUsage usage) {
+        return usage.byBroker().entrySet().stream()
+                .filter(broker -> broker.getValue().omitted() > 0)
+                .map(broker -> "broker " + broker.getKey() + " lists " + Units.count(BrokerUsage.MAX_CLIENTS)
+                        + " clients, and leaves out "
+                        + Units.count(broker.getValue().omitted()) + " lighter ones")
+                .toList();
+    }
+
+    /** A phrase for each broker that gave no figures. */
+    public static List<String> missing(ClusterUsage usage) {
+        return usage.missing().entrySet().stream()
+                .map(broker -> "no figures from broker " + broker.getKey() + ": " + broker.getValue())
+                .toList();
     }
 
     /** As {@code quota list} shows it. */
@@ -73,7 +85,7 @@ final class UsageReport {
         return (text.isEmpty() ? Part.ABSENT : Part.named(text)).toString();
     }
 
-    private static String decimal(double value) {
+    public static String decimal(double value) {
         return String.format(Locale.ROOT, "%,.1f", value);
     }
 

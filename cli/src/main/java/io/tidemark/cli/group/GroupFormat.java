@@ -15,7 +15,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Table cells and JSON that several group commands print. */
-final class GroupFormat {
+public final class GroupFormat {
+    /** What to say of a list whose leaders were not checked. */
+    public static final String LEADERS_UNCHECKED =
+            "groups without a live coordinator are not listed; to detect them, this principal needs DESCRIBE on topic __consumer_offsets";
+
     static final String NONE = "-";
 
     private GroupFormat() {}

@@ -102,8 +102,7 @@ abstract class GroupSubcommand implements Callable<Integer> {
 
     static void requireComplete(GroupList list, Output out) {
         if (!list.leadersChecked()) {
-            out.note(
-                    "groups without a live coordinator are not listed; to detect them, this principal needs DESCRIBE on topic __consumer_offsets");
+            out.note(GroupFormat.LEADERS_UNCHECKED);
         }
         if (!list.problems().isEmpty()) {
             throw new CommandFailure(

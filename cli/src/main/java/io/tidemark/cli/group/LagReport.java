@@ -17,20 +17,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The lag of one group, for each partition that has a committed offset or an owner. Pure. */
-record LagReport(String group, List<Row> rows) {
+public record LagReport(String group, List<Row> rows) {
     /**
      * A partition. Unknown figures are null.
      *
      * @param error why the partition's leader gave no figures
      */
-    record Row(
+    public record Row(
             TopicPartition partition,
             @Nullable Long committed,
             @Nullable Long end,
             @Nullable Long records,
             @Nullable Long ms,
             GroupDescription.@Nullable Member owner,
-            ErrorCode error) {}
+            ErrorCode error) {
+        /** Why the lag is unknown; empty if it is known. */
+        public String note() {
+            if (error != ErrorCode.NONE) {
+                return error.name();
+            }
+            return committed == null ? "no commit" : "";
+        }
+    }
 
     private record Line(
             String group,
@@ -42,7 +50,7 @@ record LagReport(String group, List<Row> rows) {
             String member,
             String note) {}
 
-    static LagReport of(GroupDescription group, List<PartitionLag> lags) {
+    public static LagReport of(GroupDescription group, List<PartitionLag> lags) {
         SortedMap<TopicPartition, GroupDescription.Member> owners = group.owners();
         SortedMap<TopicPartition, Row> rows = new TreeMap<>();
         // Without a commit the lag is unknown: only the member knows where it started.
@@ -86,22 +94,23 @@ record LagReport(String group, List<Row> rows) {
     }
 
     /** The partitions whose leaders gave no figures. */
-    long failures() {
+    public long failures() {
         return rows.stream().filter(row -> row.error() != ErrorCode.NONE).count();
     }
 
-    private long unknown() {
+    /** The partitions that the totals exclude. */
+    public long unknown() {
         return rows.stream().filter(row -> row.records() == null).count();
     }
 
-    private long totalRecords() {
+    public long totalRecords() {
         return rows.stream()
                 .mapToLong(row -> Objects.requireNonNullElse(row.records(), 0L))
                 .sum();
     }
 
     /** Null instead of 0 if the age of some unread records is unknown. */
-    private @Nullable Long maxMs() {
+    public @Nullable Long maxMs() {
         long max = rows.stream()
                 .mapToLong(row -> Objects.requireNonNullElse(row.ms(), 0L))
                 .max()
@@ -109,11 +118,15 @@ record LagReport(String group, List<Row> rows) {
         return max == 0 && rows.stream().anyMatch(row -> row.records() != null && row.ms() == null) ? null : max;
     }
 
+    /** What the totals exclude; empty if they are complete. */
+    public String note() {
+        return unknown() == 0 ? "" : "excludes " + unknown() + " of " + rows.size() + " partitions";
+    }
+
     private List<Line> lines() {
         String name = GroupFormat.text(group);
         List<Line> lines = new ArrayList<>();
         for (Row row : rows) {
-            String note = row.committed() == null ? "no commit" : "";
             lines.add(new Line(
                     name,
                     PartitionName.of(row.partition()),
@@ -122,9 +135,8 @@ record LagReport(String group, List<Row> rows) {
                     GroupFormat.number(row.records()),
                     seconds(row.ms()),
                     member(row.owner()),
-                    row.error() == ErrorCode.NONE ? note : row.error().name()));
+                    row.note()));
         }
-        String note = unknown() == 0 ? "" : "excludes " + unknown() + " of " + rows.size() + " partitions";
         lines.add(new Line(
                 name,
                 "total",
@@ -133,7 +145,7 @@ record LagReport(String group, List<Row> rows) {
                 Long.toString(totalRecords()),
                 seconds(maxMs()),
                 GroupFormat.NONE,
-                note));
+                note()));
         return lines;
     }
 

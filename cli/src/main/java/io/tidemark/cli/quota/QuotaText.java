@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Quotas as people type and read them, and as JSON. What is printed can be typed again, and means the same. Pure. */
-final class QuotaText {
+public final class QuotaText {
     private static final List<String> UNITS = List.of("TiB", "TB", "GiB", "GB", "MiB", "MB", "KiB", "kB");
 
     private QuotaText() {}
@@ -62,7 +62,7 @@ final class QuotaText {
     }
 
     /** In the largest unit that needs no rounding. */
-    static String of(QuotaKey key, double value) {
+    public static String of(QuotaKey key, double value) {
         if (!key.isByteRate()) {
             return number(value).toPlainString() + (key == QuotaKey.REQUEST_PERCENTAGE ? "%" : "/s");
         }
@@ -75,7 +75,7 @@ final class QuotaText {
         return (long) value + "B/s";
     }
 
-    static String of(Map<QuotaKey, Double> values) {
+    public static String of(Map<QuotaKey, Double> values) {
         return values.entrySet().stream()
                 .map(each -> each.getKey().key() + "=" + of(each.getKey(), each.getValue()))
                 .collect(Collectors.joining(" "));

@@ -135,7 +135,7 @@ final class TxnAbort extends TxnSubcommand {
                             + Output.word(open.state()) + ")",
                     "wait for its timeout, or abort it by its id; --force can leave it committed in part");
         });
-        gap(all).ifPresent(why -> {
+        TxnFormat.gap(all).ifPresent(why -> {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     what + ": a coordinator may still have it; " + why,

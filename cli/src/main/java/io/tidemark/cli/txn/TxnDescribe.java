@@ -86,7 +86,7 @@ final class TxnDescribe extends TxnSubcommand {
                         .amount("FIRST OFFSET", each -> TxnFormat.number(each.openTxnFirstOffset()))
                         .text("TRANSACTIONAL ID", each -> idOf(each, all).orElse(TxnFormat.NONE)),
                 producers);
-        gap(all).ifPresent(out::note);
+        TxnFormat.gap(all).ifPresent(out::note);
     }
 
     private static JsonObject json(TopicPartition partition, ActiveProducer producer, TransactionList all) {

@@ -5,26 +5,29 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.PartitionName;
 import io.tidemark.cli.support.Units;
+import io.tidemark.client.admin.TransactionList;
 import io.tidemark.model.ActiveProducer;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnDescription;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Table cells and JSON of the transaction commands. A number that does not apply is a dash, or null. */
-final class TxnFormat {
+public final class TxnFormat {
     static final String NONE = "-";
 
     private TxnFormat() {}
 
     /** -1 unless the transaction is open. The brokers' clock may be ahead of this one. */
-    static long ageMs(TxnDescription transaction, long nowMs) {
+    public static long ageMs(TxnDescription transaction, long nowMs) {
         return transaction.startTimeMs() < 0 ? -1 : Math.max(0, nowMs - transaction.startTimeMs());
     }
 
-    static String duration(long ms) {
+    public static String duration(long ms) {
         if (ms < 0) {
             return NONE;
         }
@@ -45,6 +48,22 @@ final class TxnFormat {
         return transaction.partitions().isEmpty()
                 ? NONE
                 : transaction.partitions().stream().map(PartitionName::of).collect(Collectors.joining(" "));
+    }
+
+    /** Why transactions may be missing from the list. */
+    public static Optional<String> gap(TransactionList list) {
+        if (!list.problems().isEmpty()) {
+            return Optional.of("the list of transactions is incomplete: " + String.join("; ", list.problems()));
+        }
+        if (list.hidesOpen()) {
+            return Optional.of(
+                    "some open transactions are hidden; to see them, this principal needs DESCRIBE on their transactional ids");
+        }
+        return list.leadersChecked()
+                ? Optional.empty()
+                : Optional.of(
+                        "transactions without a live coordinator are not listed; to detect them, this principal needs"
+                                + " DESCRIBE on topic " + TopicNames.TRANSACTIONS);
     }
 
     static JsonObject summary(TxnDescription transaction, long nowMs) {

@@ -83,7 +83,7 @@ final class TxnList extends TxnSubcommand {
                             .filter(each -> matches(each, nowMs))
                             .toList());
         }
-        gap(list).ifPresent(why -> {
+        TxnFormat.gap(list).ifPresent(why -> {
             if (!list.problems().isEmpty()) {
                 throw new CommandFailure(ExitCode.FAILED, why, "check tidemark cluster health, then retry");
             }

@@ -5,14 +5,11 @@ import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.admin.TransactionList;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ActiveProducer;
-import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnDescription;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -52,21 +49,5 @@ abstract class TxnSubcommand implements Callable<Integer> {
             throw TopicLookup.noPartition(what, topic, partition.partition());
         }
         return cluster.answer(what, admin.transactions().producers(partition));
-    }
-
-    /** Why transactions may be missing from the list. */
-    static Optional<String> gap(TransactionList list) {
-        if (!list.problems().isEmpty()) {
-            return Optional.of("the list of transactions is incomplete: " + String.join("; ", list.problems()));
-        }
-        if (list.hidesOpen()) {
-            return Optional.of(
-                    "some open transactions are hidden; to see them, this principal needs DESCRIBE on their transactional ids");
-        }
-        return list.leadersChecked()
-                ? Optional.empty()
-                : Optional.of(
-                        "transactions without a live coordinator are not listed; to detect them, this principal needs"
-                                + " DESCRIBE on topic " + TopicNames.TRANSACTIONS);
     }
 }
