@@ -12,6 +12,7 @@ import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -118,8 +119,17 @@ public final class Changes {
 
     /** Serves the form that is posted to this path. */
     public void offer(String path, Function<Request, Change> form) {
+        offer(path, form, request -> Optional.empty());
+    }
+
+    /** @param correction for a form with a mistake, the page that shows it again with what was typed */
+    public void offer(String path, Function<Request, Change> form, Function<Request, Optional<Link>> correction) {
         routes.post(path, request -> {
             requireAllowed();
+            Optional<Link> back = correction.apply(request);
+            if (back.isPresent()) {
+                return back.get();
+            }
             long id = lastId.incrementAndGet();
             proposals.put(id, new Proposal(form.apply(request)));
             proposals.headMap(id - MAX_KEPT, true).clear();
