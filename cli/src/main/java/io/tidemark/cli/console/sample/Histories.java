@@ -1,5 +1,6 @@
 package io.tidemark.cli.console.sample;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,12 +12,22 @@ public final class Histories<K> {
     static final int MAX_KEYS = 10_000;
 
     private final Map<K, History> byKey = new ConcurrentHashMap<>();
+    private final Duration gap;
+
+    public Histories() {
+        this(History.GAP);
+    }
+
+    /** @param gap the longest time between two samples that a chart draws a line across */
+    public Histories(Duration gap) {
+        this.gap = gap;
+    }
 
     /** A thing that finds no room gets no history. */
     public void add(K key, long atMs, double value) {
         History history = byKey.get(key);
         if (history == null && byKey.size() < MAX_KEYS) {
-            history = byKey.computeIfAbsent(key, unused -> new History());
+            history = byKey.computeIfAbsent(key, unused -> new History(gap));
         }
         if (history != null) {
             history.add(atMs, value);

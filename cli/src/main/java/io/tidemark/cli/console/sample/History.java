@@ -12,21 +12,30 @@ public final class History {
     static final int MAX_POINTS = 180;
 
     /** A longer time without a sample is a gap, which a chart must not draw a line across. */
-    private static final Duration GAP = Pace.MAX_PAUSE.multipliedBy(3);
+    static final Duration GAP = Pace.MAX_PAUSE.multipliedBy(3);
 
     private final long[] timesMs = new long[MAX_POINTS + 1];
     private final float[] values = new float[MAX_POINTS + 1];
+    private final Duration gap;
     private int size;
 
     /** A figure at a time of the wall clock. */
     public record Point(long atMs, double value) {}
+
+    public History() {
+        this(GAP);
+    }
+
+    History(Duration gap) {
+        this.gap = gap;
+    }
 
     public synchronized void add(long atMs, double value) {
         // After the clock was set back.
         while (size > 0 && timesMs[size - 1] >= atMs) {
             size--;
         }
-        if (size > 0 && atMs - timesMs[size - 1] > GAP.toMillis()) {
+        if (size > 0 && atMs - timesMs[size - 1] > gap.toMillis()) {
             append(atMs - 1, Double.NaN);
         }
         append(atMs, value);
