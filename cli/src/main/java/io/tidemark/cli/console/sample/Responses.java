@@ -10,11 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Collects the responses of several brokers to one request. */
-final class Responses {
+public final class Responses {
     private Responses() {}
 
     /** Leaves out a broker that fails or is late, which the cluster's health shows anyway. Fails if none responds. */
-    static <T> SortedMap<Integer, T> ofThoseWhoRespond(Map<Integer, CompletableFuture<T>> asked, Duration timeout) {
+    public static <T> SortedMap<Integer, T> ofThoseWhoRespond(
+            Map<Integer, CompletableFuture<T>> asked, Duration timeout) {
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> true)
                 .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
