@@ -305,7 +305,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             Consumer consumer, StartOffset start, @Nullable StartOffset end, Metadata.Topic found) {
         boolean bounded = exitAtEnd || end != null;
         List<TopicPartition> partitions = partitions(found);
-        SortedMap<TopicPartition, Long> firsts = offsetsOf(consumer, partitions, start);
+        SortedMap<TopicPartition, Long> firsts = start.offsetsIn(consumer, partitions, cluster.timeout());
         SortedMap<TopicPartition, Long> lasts =
                 bounded ? consumer.offsetsAt(partitions, LogPosition.LATEST, cluster.timeout()) : new TreeMap<>();
         SortedMap<Integer, Long> offsets = new TreeMap<>();
@@ -318,7 +318,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             requireInLog(consumer, ranges, start.offset());
         }
         if (end != null) {
-            SortedMap<TopicPartition, Long> limits = offsetsOf(consumer, partitions, end);
+            SortedMap<TopicPartition, Long> limits = end.offsetsIn(consumer, partitions, cluster.timeout());
             ranges.replaceAll((each, range) -> new ConsumeRun.Range(
                     range.first(), Math.min(range.end(), Objects.requireNonNull(limits.get(each)))));
         }
@@ -342,17 +342,6 @@ public final class ConsumeCommand implements Callable<Integer> {
                         each, offset, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), highWatermark);
             }
         });
-    }
-
-    private SortedMap<TopicPartition, Long> offsetsOf(
-            Consumer consumer, List<TopicPartition> partitions, StartOffset given) {
-        LogPosition asked = given.position();
-        if (asked != null) {
-            return consumer.offsetsAt(partitions, asked, cluster.timeout());
-        }
-        SortedMap<TopicPartition, Long> same = new TreeMap<>();
-        partitions.forEach(each -> same.put(each, given.offset()));
-        return same;
     }
 
     private void consume(Consumer consumer, ConsumeRun run, OutputStream out) throws IOException {

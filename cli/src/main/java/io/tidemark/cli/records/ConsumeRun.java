@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
 /**
  * One run of the consumer: which records are still wanted, and how far it is. One thread prints; any may ask how far.
  */
-final class ConsumeRun {
+public final class ConsumeRun {
     /** Writes a record. */
     interface Printer {
         void write(ConsumerRecord record, OutputStream out) throws IOException;
@@ -26,8 +26,8 @@ final class ConsumeRun {
      * @param first inclusive
      * @param end exclusive; {@link Long#MAX_VALUE} to go on for ever
      */
-    record Range(long first, long end) {
-        boolean isEmpty() {
+    public record Range(long first, long end) {
+        public boolean isEmpty() {
             return first >= end;
         }
 

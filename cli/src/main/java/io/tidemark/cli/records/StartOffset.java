@@ -3,11 +3,16 @@ package io.tidemark.cli.records;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.PointInTime;
+import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.core.config.Quantities;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +57,17 @@ public record StartOffset(@Nullable LogPosition position, long offset) {
             return offset(text);
         }
         throw refused(text);
+    }
+
+    /** The offset that this stands for in each partition. A given offset is not checked against the log. */
+    public SortedMap<TopicPartition, Long> offsetsIn(
+            Consumer consumer, List<TopicPartition> partitions, Duration timeout) {
+        if (position != null) {
+            return consumer.offsetsAt(partitions, position, timeout);
+        }
+        SortedMap<TopicPartition, Long> same = new TreeMap<>();
+        partitions.forEach(each -> same.put(each, offset));
+        return same;
     }
 
     private static StartOffset offset(String text) {
