@@ -1,0 +1,77 @@
+package io.tidemark.cli.console.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.record.Header;
+import io.tidemark.record.LogRecord;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class FilterTest {
+    private static final LogRecord RECORD = new LogRecord(
+            0,
+            0,
+            MemoryTopic.bytes("user-17"),
+            MemoryTopic.bytes("Grüße aus Köln"),
+            List.of(
+                    new Header("trace", MemoryTopic.bytes("a=b")),
+                    new Header("none", null),
+                    new Header("blank", MemoryTopic.bytes(""))));
+
+    private static List<String> matching(Function<String, Filter> filter, String... texts) {
+        return Stream.of(texts)
+                .filter(text -> filter.apply(text).matches(RECORD))
+                .toList();
+    }
+
+    @Test
+    void shouldMatchTheWholeKeyAsTextOrBytes() {
+        assertThat(matching(key -> Filter.of(key, "", ""), "user-17", "user-1", "USER-17", "0x757365722d3137", "0x7"))
+                .containsExactly("user-17", "0x757365722d3137");
+    }
+
+    @Test
+    void shouldMatchAHeaderByNameOrByNameAndValue() {
+        assertThat(matching(
+                        header -> Filter.of("", header, ""),
+                        "trace",
+                        "trac",
+                        "trace=a=b",
+                        "trace=a",
+                        "none",
+                        "none=",
+                        "blank="))
+                .containsExactly("trace", "trace=a=b", "none", "blank=");
+    }
+
+    @Test
+    void shouldFindTextInKeyValueAndHeaderValues() {
+        assertThat(matching(text -> Filter.of("", "", text), "ER-1", "grüße", "Köln", "a=b", "trace", "Kölner", ".*"))
+                .containsExactly("ER-1", "grüße", "Köln", "a=b");
+    }
+
+    @Test
+    void shouldRequireAllConditions() {
+        assertThat(Filter.of("user-17", "trace", "aus").matches(RECORD)).isTrue();
+        assertThat(Filter.of("user-17", "trace", "nach").matches(RECORD)).isFalse();
+        assertThat(Filter.of("null", "", "").matches(new LogRecord(0, 0, null, null, List.of())))
+                .isFalse();
+    }
+
+    @Test
+    void shouldFindWhatStringFinds() {
+        long seed = Long.getLong("tidemark.seed", 45);
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        for (int i = 0; i < 5_000; i++) {
+            String text = Long.toBinaryString(random.nextInt(1 << 20));
+            String part = Long.toBinaryString(2 + random.nextInt(200)).substring(1);
+            assertThat(new Substring(part).isIn(MemoryTopic.bytes(text).position(1)))
+                    .as("%s in %s", part, text)
+                    .isEqualTo(text.substring(1).contains(part));
+        }
+    }
+}
