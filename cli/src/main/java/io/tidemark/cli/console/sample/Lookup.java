@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 
 /** Reads the details of single things while a page shows them, and keeps those of the last few. Thread-safe. */
 public final class Lookup<K, T> {
-    static final int MAX_KEYS = 32;
+    static final int MAX_KEYS = 8;
 
     /** Lets most pages show a read that they started themselves; a slower one is shown by the next refresh. */
     private static final Duration WAIT = Duration.ofMillis(500);

@@ -20,6 +20,10 @@
     seconds: (value) => scaled(value, [[1, "s"], [60, "min"], [3600, "h"], [86400, "d"]]),
   };
 
+  // Steps of the axis that are whole minutes, hours or days.
+  const SECONDS_STEPS = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600, 43200]
+    .concat([1, 2, 5, 10, 50, 100, 1000, 10000, 100000].map((days) => days * 86400));
+
   const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
   function time(seconds, stepSeconds) {
@@ -34,6 +38,7 @@
     const format = UNITS[chart.unit];
     const reading = place.appendChild(document.createElement("output"));
     const axis = { stroke: () => colour("--muted"), font: `11px ${getComputedStyle(place).fontFamily}`, ticks: { show: false } };
+    const steps = chart.unit === "seconds" ? { incrs: SECONDS_STEPS } : {};
     const styles = [
       { stroke: () => colour("--accent"), fill: () => `${colour("--accent")}1f` },
       { stroke: () => colour("--second"), dash: [6, 4] },
@@ -53,7 +58,7 @@
       },
       axes: [
         { ...axis, size: 26, space: 90, grid: { show: false }, values: (_, at, index, space, step) => at.map((each) => time(each, step)) },
-        { ...axis, size: 68, grid: { stroke: () => colour("--border"), width: 1 }, values: (_, at) => at.map(format) },
+        { ...axis, ...steps, size: 68, grid: { stroke: () => colour("--border"), width: 1 }, values: (_, at) => at.map(format) },
       ],
       series: [{}, ...chart.lines.map((_, line) => ({ ...styles[line], width: 2, points: { show: false } }))],
       hooks: { setCursor: [showReading] },
