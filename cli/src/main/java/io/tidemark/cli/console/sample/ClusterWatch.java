@@ -80,6 +80,7 @@ public final class ClusterWatch {
         return checked.latest().map(Checked::metadata);
     }
 
+    /** Without its members. */
     public Sample<ClusterHealth> health() {
         return checked.latest().map(Checked::health);
     }
@@ -134,8 +135,9 @@ public final class ClusterWatch {
         ClusterHealth health = known().isRefused()
                 ? HealthPoll.askWithoutClusterRight(admin, now, timeout)
                 : HealthPoll.ask(admin, now, timeout);
+        // Each member holds its own copy of the whole metadata.
         return new Checked(
-                health,
+                new ClusterHealth(new TreeMap<>(), health.problems(), health.warnings()),
                 health.newestMetadata().orElseGet(() -> admin.describeCluster().join()));
     }
 
