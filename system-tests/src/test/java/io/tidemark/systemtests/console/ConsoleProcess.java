@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** A {@code tidemark console} of the distribution. */
 final class ConsoleProcess implements AutoCloseable {
@@ -19,9 +21,14 @@ final class ConsoleProcess implements AutoCloseable {
 
     /** Returns before it listens, so that other things can start meanwhile. */
     ConsoleProcess(Path directory, List<String> options) throws IOException {
+        this(directory, options, Map.of());
+    }
+
+    ConsoleProcess(Path directory, List<String> options, Map<String, String> environment) throws IOException {
         errors = Files.createTempFile(directory, "console", ".err");
         ProcessBuilder command = CommandLine.inThisJvm(directory).process("console", "-o", "json");
         command.command().addAll(options);
+        command.environment().putAll(environment);
         process = command.redirectError(errors.toFile()).start();
     }
 
@@ -41,6 +48,10 @@ final class ConsoleProcess implements AutoCloseable {
     /** @param page such as {@code topic?name=orders} */
     String url(String page) {
         return url() + page;
+    }
+
+    Duration processorTime() {
+        return process.info().totalCpuDuration().orElseThrow();
     }
 
     private String errors() {
