@@ -8,6 +8,7 @@ import io.tidemark.cli.console.cluster.ClusterPage;
 import io.tidemark.cli.console.groups.GroupPages;
 import io.tidemark.cli.console.moves.MovePages;
 import io.tidemark.cli.console.records.RecordPages;
+import io.tidemark.cli.console.sample.Bootstrap;
 import io.tidemark.cli.console.sample.ClusterWatch;
 import io.tidemark.cli.console.sample.Sampling;
 import io.tidemark.cli.console.site.Context;
@@ -27,11 +28,14 @@ import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.Terminals;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.SystemClock;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -87,9 +91,8 @@ public final class ConsoleCommand implements Callable<Integer> {
 
     private int serve(Admin admin) {
         Metadata first = cluster.answer("cannot describe the cluster", admin.describeLiveBrokers());
-        String bootstrap = cluster.bootstrap().stream().map(Object::toString).collect(Collectors.joining(","));
         ProfileOptions.Connection connection = ProfileOptions.connection(spec);
-        try (Sampling sampling = new Sampling(new SystemClock(), bootstrap)) {
+        try (Sampling sampling = new Sampling(new SystemClock(), joined(cluster.bootstrap()))) {
             Context context = context(admin, first, sampling, connection.options());
             addSections(context);
             String name = connection.profile().orElse(cluster.bootstrap().get(0).toString());
@@ -100,15 +103,26 @@ public final class ConsoleCommand implements Callable<Integer> {
 
     private Context context(Admin admin, Metadata first, Sampling sampling, Map<String, String> connection) {
         Routes routes = new Routes();
-        CommandRunner commands = new CommandRunner((CommandLines) spec.root().userObject(), connection);
+        ClusterWatch watch = new ClusterWatch(admin, first, cluster.timeout(), sampling);
+        Bootstrap bootstrap = new Bootstrap(cluster.bootstrap(), first);
+        CommandRunner commands = new CommandRunner((CommandLines) spec.root().userObject(), () -> {
+            Map<String, String> options = new LinkedHashMap<>(connection);
+            options.put("--bootstrap", joined(bootstrap.now(watch)));
+            return options;
+        });
         return new Context(
                 cluster,
+                bootstrap,
                 admin,
                 sampling,
-                new ClusterWatch(admin, first, cluster.timeout(), sampling),
+                watch,
                 routes,
                 commands,
                 new Changes(allowsChanges, commands, sampling.clock(), routes, sampling::refresh));
+    }
+
+    private static String joined(List<Endpoint> brokers) {
+        return brokers.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     }
 
     private static void addSections(Context context) {

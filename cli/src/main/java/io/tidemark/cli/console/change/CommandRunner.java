@@ -6,12 +6,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /** Runs commands of the command line in this process, on the console's cluster, so that their logic and their checks exist once. */
 public final class CommandRunner {
     private final CommandLines commandLines;
-    private final Map<String, String> connection;
+    private final Supplier<Map<String, String>> connection;
 
     /** How a command ended, and what it printed. */
     public record Result(int exitCode, String out, String err) {
@@ -25,8 +26,8 @@ public final class CommandRunner {
         }
     }
 
-    /** @param connection the options that name the profile, the cluster and the credentials */
-    public CommandRunner(CommandLines commandLines, Map<String, String> connection) {
+    /** @param connection the options that name the profile, the brokers and the credentials at present */
+    public CommandRunner(CommandLines commandLines, Supplier<Map<String, String>> connection) {
         this.commandLines = commandLines;
         this.connection = connection;
     }
@@ -59,7 +60,7 @@ public final class CommandRunner {
 
     private Invocation connected(Invocation invocation) {
         Invocation whole = invocation;
-        for (Map.Entry<String, String> option : connection.entrySet()) {
+        for (Map.Entry<String, String> option : connection.get().entrySet()) {
             whole = whole.option(option.getKey(), option.getValue());
         }
         return whole;

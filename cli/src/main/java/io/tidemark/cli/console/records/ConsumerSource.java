@@ -75,7 +75,7 @@ final class ConsumerSource implements Source {
         this.query = query;
         int fetchBytes = query.filter().matchesAll() ? SMALL_FETCH_BYTES : FETCH_BYTES;
         ConsumerConfig config = new ConsumerConfig(
-                cluster.bootstrap(),
+                context.bootstrap().now(context.watch()),
                 ConsumerConfig.OnOutOfRange.FAIL,
                 fetchBytes,
                 fetchBytes,

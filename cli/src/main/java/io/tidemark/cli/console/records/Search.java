@@ -114,11 +114,9 @@ final class Search {
 
     private void run() {
         try {
-            if (isWanted()) {
+            while (isWanted()) {
                 read();
             }
-        } catch (CommandFailure e) {
-            publish(e);
         } catch (RuntimeException | LinkageError e) {
             LOG.error("a search has failed", e);
             publish(new CommandFailure(
@@ -128,22 +126,17 @@ final class Search {
         }
     }
 
+    /** Until a step fails. The next source is a new one, because this one may know only a broker that has failed. */
     private void read() {
         try (Source source = sources.get()) {
             while (isWanted()) {
-                awaitEnd(step(source));
+                Duration pause = reading.step(source, this::isWanted);
+                publish(null);
+                awaitEnd(pause);
             }
-        }
-    }
-
-    private Duration step(Source source) {
-        try {
-            Duration pause = reading.step(source, this::isWanted);
-            publish(null);
-            return pause;
         } catch (CommandFailure e) {
             publish(e);
-            return RETRY_PAUSE;
+            awaitEnd(RETRY_PAUSE);
         }
     }
 

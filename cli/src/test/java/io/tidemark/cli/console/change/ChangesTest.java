@@ -65,7 +65,8 @@ final class ChangesTest {
 
     private void start(boolean areAllowed) {
         CommandRunner commands = new CommandRunner(
-                word -> new CommandLine(CommandSpec.create()).addSubcommand(new Make()), Map.of("--bootstrap", "b:1"));
+                word -> new CommandLine(CommandSpec.create()).addSubcommand(new Make()),
+                () -> Map.of("--bootstrap", "b:1"));
         new Changes(areAllowed, commands, clock, routes, () -> events.add("refresh"))
                 .offer(
                         "make",

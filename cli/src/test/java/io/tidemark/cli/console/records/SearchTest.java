@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.runtime.Clock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,36 @@ final class SearchTest {
         assertThat(state.phase()).isEqualTo(Search.Phase.FAILED);
         assertThat(state.failure()).hasMessage("there is no topic orders");
         assertThat(tasks).isEmpty();
+    }
+
+    @Test
+    void shouldRetryWithANewSource() {
+        Query query = MemoryTopic.query("text=absent");
+        MemoryTopic unreachable = new MemoryTopic();
+        unreachable.beforeEachCall = () -> {
+            throw new CommandFailure(ExitCode.TIMED_OUT, "no response");
+        };
+        Deque<MemoryTopic> sources = new ArrayDeque<>(List.of(unreachable, topic));
+        // The pause between the two sources passes at once.
+        Clock hasty = new Clock() {
+            @Override
+            public long monotonicNs() {
+                clock.advance(unreachable.openSources == 0 && sources.size() == 1 ? Search.RETRY_PAUSE : Duration.ZERO);
+                return clock.monotonicNs();
+            }
+
+            @Override
+            public long wallMs() {
+                return clock.wallMs();
+            }
+        };
+        Search retrying = new Search(query, null, () -> sources.remove().open(query), hasty, tasks::add);
+
+        retrying.ask();
+        tasks.remove().run();
+
+        assertThat(retrying.ask().findings().records()).isEqualTo(1_000);
+        assertThat(unreachable.openSources).isZero();
     }
 
     @Test
