@@ -15,23 +15,31 @@ import io.tidemark.client.admin.ClusterUsage;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.TopicNames;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The first page: the cluster's health, its throughput, and its brokers by rack. */
 public final class ClusterPage {
-    private record View(
+    record View(
             String clusterId,
             @Nullable Verdict verdict,
             String brokers,
             String topics,
             String partitions,
+            String internalTopics,
+            String internalPartitions,
             String stored,
             @Nullable Chart throughput,
-            List<Rack> racks) {}
+            List<Rack> racks) {
+        boolean hasRacks() {
+            return racks.stream().anyMatch(rack -> !rack.name().isEmpty());
+        }
+    }
 
     private ClusterPage() {}
 
@@ -82,28 +90,38 @@ public final class ClusterPage {
                         .map(health -> isCurrent ? Verdict.of(health, outages.values()) : Verdict.unknown(health))
                         .value(),
                 facts.isUnreachable() ? Figures.UNKNOWN : (brokers - outages.size()) + " of " + brokers,
-                samples.metadata
-                        .find()
-                        .map(metadata -> Units.count(metadata.topics().size()))
-                        .orElse(Figures.UNKNOWN),
-                samples.metadata.find().map(ClusterPage::partitions).orElse(Figures.UNKNOWN),
-                samples.storage.find().map(ClusterPage::stored).orElse(Figures.UNKNOWN),
+                total(samples.metadata, topic -> 1),
+                total(samples.metadata, topic -> topic.partitions().size()),
+                internal(facts.metadata(), topic -> 1),
+                internal(facts.metadata(), topic -> topic.partitions().size()),
+                samples.storage.find().map(storage -> stored(storage, brokers)).orElse(Figures.UNKNOWN),
                 samples.usage.value() == null ? null : throughput,
                 racks);
         return Page.of(Section.CLUSTER, "Cluster", "cluster", view, samples.health, samples.storage, samples.usage);
     }
 
-    private static String partitions(Metadata metadata) {
-        return Units.count(metadata.topics().values().stream()
-                .mapToLong(topic -> topic.partitions().size())
-                .sum());
+    private static String total(Sample<Metadata> metadata, ToLongFunction<Metadata.Topic> figure) {
+        return metadata.find()
+                .map(all -> Units.count(
+                        all.topics().values().stream().mapToLong(figure).sum()))
+                .orElse(Figures.UNKNOWN);
     }
 
-    private static String stored(Storage storage) {
-        return Units.bytes(storage.brokers().values().stream()
-                .flatMap(broker -> broker.replicas().stream())
-                .mapToLong(BrokerReplicas.Replica::sizeBytes)
-                .sum());
+    /** The part that the list of topics leaves out; empty for none. */
+    private static String internal(Metadata metadata, ToLongFunction<Metadata.Topic> figure) {
+        long sum = metadata.topics().values().stream()
+                .filter(topic -> TopicNames.isInternal(topic.name()))
+                .mapToLong(figure)
+                .sum();
+        return sum == 0 ? "" : Units.count(sum);
+    }
+
+    private static String stored(Storage storage, int brokers) {
+        return (storage.brokers().size() < brokers ? "≥ " : "")
+                + Units.bytes(storage.brokers().values().stream()
+                        .flatMap(broker -> broker.replicas().stream())
+                        .mapToLong(BrokerReplicas.Replica::sizeBytes)
+                        .sum());
     }
 
     private static Chart throughput(ClusterWatch watch) {

@@ -82,8 +82,8 @@ record Rack(String name, List<Broker> brokers) {
                             .or(() -> known.map(BrokerStatus::client))
                             .map(Object::toString)
                             .orElse(""),
-                    Units.count(known.map(BrokerStatus::leaders).orElse(leaders.getOrDefault(id, 0))),
-                    Units.count(known.map(BrokerStatus::replicas).orElse(replicas.getOrDefault(id, 0))),
+                    count(facts, known.map(BrokerStatus::leaders), leaders.getOrDefault(id, 0)),
+                    count(facts, known.map(BrokerStatus::replicas), replicas.getOrDefault(id, 0)),
                     rate(facts, id, ClientUsage::bytesInPerSecond),
                     rate(facts, id, ClientUsage::bytesOutPerSecond),
                     Optional.ofNullable(facts.held.get(id)).map(Rack::disks).orElse(List.of()));
@@ -97,6 +97,12 @@ record Rack(String name, List<Broker> brokers) {
                 .map(rack -> new Rack(rack.getKey(), rack.getValue()))
                 .sorted(Comparator.comparing(rack -> !rack.brokers.get(0).isBad()))
                 .toList();
+    }
+
+    /** @param visible in the topics that the user may see */
+    private static String count(Facts facts, Optional<Integer> byController, int visible) {
+        boolean isUnknown = byController.isEmpty() && facts.metadata.brokers().isEmpty();
+        return isUnknown ? Figures.UNKNOWN : Units.count(byController.orElse(visible));
     }
 
     private static Status status(Facts facts, int id) {

@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cli.console.Clusters;
 import io.tidemark.cli.console.sample.History;
 import io.tidemark.cli.console.sample.Sample;
+import io.tidemark.cli.console.sample.Storage;
 import io.tidemark.cli.console.view.Chart;
 import io.tidemark.cli.console.web.Page;
 import io.tidemark.cli.console.web.Templates;
 import io.tidemark.client.admin.ClusterHealth;
 import io.tidemark.client.admin.ClusterUsage;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerUsage;
 import io.tidemark.model.ClientUsage;
 import io.tidemark.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -25,15 +28,13 @@ final class ClusterPageTest {
 
     private Sample<ClusterUsage> usage = Sample.none("usage");
 
+    private Sample<Storage> storage = Sample.none("sizes");
+    private Metadata metadata = Clusters.live(1, 2);
+
     private String page(Sample<ClusterHealth> health, long nowMs) {
         Page page = ClusterPage.page(
                 new ClusterPage.Samples(
-                        LIVE,
-                        health.map(unused -> LIVE.value()),
-                        health,
-                        Sample.none("states"),
-                        Sample.none("sizes"),
-                        usage),
+                        LIVE, health.map(unused -> metadata), health, Sample.none("states"), storage, usage),
                 Map.of(),
                 Chart.of("throughput", "Throughput", Chart.Unit.BYTES_PER_SECOND, List.of(new History.Point(0, 1_500))),
                 nowMs);
@@ -71,7 +72,29 @@ final class ClusterPageTest {
     @Test
     void shouldClaimNoFigureBeforeItsFirstSample() {
         assertThat(page(Sample.none("health"), 0))
-                .contains("<dt>Topics</dt><dd>–</dd>")
+                .contains("<dt>Topics</dt><dd>–</dd>", "<dt>Leaders</dt><dd>–</dd>", "<dt>Replicas</dt><dd>–</dd>")
                 .doesNotContain("verdict");
+    }
+
+    @Test
+    void shouldMarkASumThatLacksABroker() {
+        SortedMap<Integer, BrokerReplicas> held = new TreeMap<>(Map.of(1, new BrokerReplicas(1, List.of(), List.of())));
+        storage = Sample.of("sizes", Storage.of(held, 0), 0);
+        assertThat(page(HEALTHY, 0)).contains("replicas</dt><dd>≥ 0 B</dd>");
+
+        held.put(2, new BrokerReplicas(2, List.of(), List.of()));
+        storage = Sample.of("sizes", Storage.of(held, 0), 0);
+        assertThat(page(HEALTHY, 0)).contains("replicas</dt><dd>0 B</dd>");
+    }
+
+    @Test
+    void shouldSayHowManyTopicsAreInternal() {
+        SortedMap<String, Metadata.Topic> topics = new TreeMap<>();
+        for (String name : List.of("orders", "__consumer_offsets")) {
+            topics.put(name, new Metadata.Topic(name, ErrorCode.NONE, name, new TreeMap<>(), new TreeMap<>()));
+        }
+        metadata = new Metadata("cluster", 1, 1, 1, metadata.brokers(), topics);
+
+        assertThat(page(HEALTHY, 0)).contains("<dt>Topics</dt><dd>2<small class=\"aside\">1 internal</small>");
     }
 }
