@@ -92,7 +92,7 @@ record ClientView(
                             Figures.perSecond(client.requestsPerSecond()),
                             Bar.of(client.requestsPerSecond(), requests)),
                     new Share(
-                            UsageReport.decimal(client.requestPercentage()) + "%",
+                            UsageReport.decimal(client.requestPercentage()) + " %",
                             Bar.of(client.requestPercentage(), time)));
         }
     }
@@ -139,7 +139,7 @@ record ClientView(
         return new Client(
                 Rows.id(client.user(), client.host(), client.clientId(), isPerBroker ? brokers : ""),
                 client,
-                isThrottled(row) ? Status.warning(Math.round(client.throttledPercentage()) + "% of the time") : null,
+                isThrottled(row) ? Status.warning(Math.round(client.throttledPercentage()) + " % of the time") : null,
                 client.throttledBy().stream()
                         .map(reason -> quotas.explain(reason, client))
                         .toList(),

@@ -5,7 +5,6 @@ import io.tidemark.cli.console.view.Pager;
 import io.tidemark.cli.console.view.Status;
 import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Request;
-import io.tidemark.cli.reassign.PlanFormat;
 import io.tidemark.cli.reassign.StatusReport;
 import io.tidemark.cli.support.Units;
 import io.tidemark.model.ReassignmentStatus;
@@ -35,7 +34,7 @@ record Overview(
                     outcome instanceof Outcome.Made made
                             ? Units.bytes(made.plan().copyBytes())
                             : Figures.UNKNOWN,
-                    PlanFormat.time(entry.atMs()));
+                    Figures.time(entry.atMs()));
         }
     }
 

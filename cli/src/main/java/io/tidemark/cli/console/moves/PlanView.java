@@ -177,7 +177,7 @@ record PlanView(
         return new PlanView(
                 entry.form(),
                 States.of(outcome, reassignments),
-                PlanFormat.time(entry.atMs()),
+                Figures.time(entry.atMs()),
                 line,
                 outcome instanceof Outcome.Failed failed ? failed.lines() : List.of(),
                 details);

@@ -33,7 +33,7 @@ record Summary(StatusReport report) {
     }
 
     String acceptedAt() {
-        return PlanFormat.time(report.status().acceptedAtMs());
+        return Figures.time(report.status().acceptedAtMs());
     }
 
     String throttle() {

@@ -26,10 +26,11 @@
 
   const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
+  // In UTC, as are the records and the forms into which a time from a chart is typed.
   function time(seconds, stepSeconds) {
     const date = new Date(seconds * 1000);
-    if (stepSeconds >= 86400) return date.toLocaleDateString();
-    return date.toLocaleTimeString("en-GB", { timeStyle: stepSeconds < 60 ? "medium" : "short" });
+    if (stepSeconds >= 86400) return date.toISOString().slice(0, 10);
+    return date.toLocaleTimeString("en-GB", { timeZone: "UTC", timeStyle: stepSeconds < 60 ? "medium" : "short" });
   }
 
   const span = (first, last) => [Math.min(first, last - MIN_SPAN_SECONDS), last];
@@ -45,11 +46,12 @@
     ];
     const showReading = ({ cursor: { idx }, data }) => {
       const values = chart.lines.map((_, line) => (data[line + 1][idx] == null ? "–" : format(data[line + 1][idx])));
-      reading.textContent = data[0][idx] == null ? "" : [time(data[0][idx], 1), ...values].join(" · ");
+      reading.textContent = data[0][idx] == null ? "" : [`${time(data[0][idx], 1)} UTC`, ...values].join(" · ");
     };
     const options = {
       width: place.clientWidth,
       height: place.clientHeight,
+      tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC"),
       legend: { show: false },
       cursor: { y: false, drag: { x: false } },
       scales: {

@@ -35,10 +35,10 @@ final class ClientViewTest {
                         "no figures from broker 3: it is not running",
                         "leaves out 7")
                 .containsSubsequence(
-                        "slowed etl 40% of the time",
+                        "slowed etl 40 % of the time",
                         "more than its share",
                         "producer_byte_rate: 1kB/s per broker, set for user=etl",
-                        "&lt;i&gt;heavy web no 3.0 kB/s 0 B/s 40/s 6.0% 1, 2",
+                        "&lt;i&gt;heavy web no 3.0 kB/s 0 B/s 40/s 6.0 % 1, 2",
                         "etl - - producer_byte_rate=1kB/s");
     }
 
@@ -52,7 +52,7 @@ final class ClientViewTest {
     @Test
     void shouldShowEachBrokerIfAsked() {
         assertThat(text(page("per-broker=on", USAGE, QUOTAS)))
-                .contains("Clients 2 ", "1.5 kB/s 0 B/s 20/s 3.0% 1 ", "1.5 kB/s 0 B/s 20/s 3.0% 2 ");
+                .contains("Clients 2 ", "1.5 kB/s 0 B/s 20/s 3.0 % 1 ", "1.5 kB/s 0 B/s 20/s 3.0 % 2 ");
     }
 
     @Test

@@ -49,7 +49,12 @@ final class ReassignmentsTest {
         String html = html(read(status, layout(2, 60_000_000)), "", true);
 
         assertThat(text(html))
-                .contains("Partitions done 1 of 2", "Time left 6 s", "10.0 MB/s", "140.0 MB of 200.0 MB 70 %")
+                .contains(
+                        "Partitions done 1 of 2",
+                        "Time left 6 s",
+                        "Accepted 1970-01-01 00:00:00 UTC",
+                        "10.0 MB/s",
+                        "140.0 MB of 200.0 MB 70 %")
                 .contains("orders/1 −1 +2 Copying 100.0 MB 60.0 MB");
         assertThat(html).doesNotContain("<b>ops");
     }
