@@ -14,7 +14,6 @@ import io.tidemark.cli.console.web.Section;
 import io.tidemark.cli.group.LagReport;
 import io.tidemark.cli.support.Units;
 import io.tidemark.client.admin.GroupDescription;
-import io.tidemark.model.ErrorCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -150,7 +149,11 @@ record GroupView(
         Long end = row.end();
         Long records = row.records();
         if (committed == null || end == null || records == null) {
-            return row.error() == ErrorCode.NONE ? Status.neutral(row.note()) : Status.bad(row.note());
+            return switch (row.error()) {
+                case NONE -> Status.neutral(row.note());
+                case LEADER_NOT_AVAILABLE -> Status.bad("no leader");
+                default -> Status.bad(row.note());
+            };
         } else if (committed > end) {
             return Status.warning("committed beyond the end");
         }

@@ -79,9 +79,15 @@
       request.open("GET", location.href);
       request.responseType = "document";
       request.timeout = TIMEOUT_MS;
-      request.onloadend = () => resolve(request.response);
+      request.onloadend = () => resolve(request);
       request.send();
     });
+  }
+
+  function whyNoPage(status) {
+    return status === 403
+      ? "The console was started again. Open the new address that it printed."
+      : "The console does not respond. Is tidemark console still running, with this address?";
   }
 
   async function refresh() {
@@ -89,9 +95,9 @@
     tellIfStale();
     if (isPaused || document.hidden || isLoading) return;
     isLoading = true;
-    const page = await load();
+    const { status, response: page } = await load();
     isLoading = false;
-    failure = page ? "" : "The console does not respond. Is tidemark console still running, with this address?";
+    failure = page ? "" : whyNoPage(status);
     if (page && !isPaused) show(page);
     tellIfStale();
   }

@@ -32,7 +32,7 @@ final class GroupViewTest {
                         "client-b member-b 192.0.2.7 instance-b orders 2 unknown",
                         "orders 0 100 107 7 1.5 s instance-a",
                         "orders 1 no commit – unknown unknown instance-a",
-                        "orders 2 LEADER_NOT_AVAILABLE 100 – unknown unknown instance-b",
+                        "orders 2 no leader 100 – unknown unknown instance-b",
                         "Stop its consumers first");
         assertThat(page.replace("&#x3D;", "=")).contains("./records?topic=orders&amp;partition=0&amp;offset=100");
     }
