@@ -12,6 +12,8 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Maps a call's gRPC status to an error, which shows whether it certainly failed or its outcome is unknown. Pure.
@@ -32,6 +34,7 @@ import java.util.Optional;
  */
 final class StatusMapper {
     private static final String DOMAIN = "tidemark";
+    private static final Pattern TIMEOUT = Pattern.compile("CallOptions deadline exceeded after (\\d+\\.\\d+)s");
 
     /**
      * The text that distinguishes gRPC's message size limit, on either side, from other errors with the same status.
@@ -78,13 +81,18 @@ final class StatusMapper {
         };
     }
 
-    /** The status in words, without the list of Netty's handlers that gRPC adds to a failed handshake. */
+    /** The status in words, without what gRPC adds for its own debugging to a failed handshake or a timeout. */
     static String message(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         if (status.getCause() instanceof TokenException none) {
             return String.valueOf(none.getMessage());
         }
         String description = status.getDescription();
+        Matcher timeout = TIMEOUT.matcher(String.valueOf(description));
+        if (timeout.lookingAt()) {
+            return status.getCode() + ", no response within " + Math.round(Double.parseDouble(timeout.group(1)) * 1000)
+                    + " ms";
+        }
         String words = description == null ? status.getCode().toString() : status.getCode() + ", " + description;
         int handlers = words.indexOf(HANDLERS);
         return distrust(failure).orElse(handlers < 0 ? words : words.substring(0, handlers));

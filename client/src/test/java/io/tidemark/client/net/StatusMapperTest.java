@@ -53,6 +53,16 @@ final class StatusMapperTest {
     }
 
     @Test
+    void shouldDescribeATimeoutWithoutTheStateOfTheChannel() {
+        Status status = Status.DEADLINE_EXCEEDED.withDescription(
+                "CallOptions deadline exceeded after 2.999972158s. Name resolution delay 0.000000000 seconds."
+                        + " [closed=[], open=[[connecting_and_lb_delay=3009381026ns, was_still_waiting]]]");
+
+        assertThat(StatusMapper.message(status.asRuntimeException()))
+                .isEqualTo("DEADLINE_EXCEEDED, no response within 3000 ms");
+    }
+
+    @Test
     void shouldTellALargeMessageFromOtherExhaustion() {
         assertThat(StatusMapper.error(Status.RESOURCE_EXHAUSTED
                         .withDescription("gRPC message exceeds maximum size 10: 11")
