@@ -55,6 +55,13 @@ public final class Explanation {
         };
     }
 
+    /** The next step if the request only read and is repeated anyway. The usual one after a timeout is for a change. */
+    public static String afterRepeatedRead(CommandFailure failure) {
+        return failure.getCause() instanceof TidemarkException cause && cause.error() == ErrorCode.REQUEST_TIMED_OUT
+                ? "check the brokers, ZooKeeper and the network to them"
+                : failure.next();
+    }
+
     /** What to do about an error, and where to read more. */
     public static String next(ErrorCode error) {
         ErrorGuide.Entry entry = ErrorGuide.of(error);

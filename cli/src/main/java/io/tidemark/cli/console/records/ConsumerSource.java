@@ -5,6 +5,7 @@ import io.tidemark.cli.records.ConsumeRun.Range;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Explanation;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
@@ -194,7 +195,10 @@ final class ConsumerSource implements Source {
     private CommandFailure explain(TidemarkException failure) {
         CommandFailure explained = cluster.explain(cannotRead(), failure);
         return failure.error().isRetriable() && !(failure instanceof TopicDeletedException)
-                ? new CommandFailure(ExitCode.TIMED_OUT, String.valueOf(explained.getMessage()), explained.next())
+                ? new CommandFailure(
+                        ExitCode.TIMED_OUT,
+                        String.valueOf(explained.getMessage()),
+                        Explanation.afterRepeatedRead(explained))
                 : explained;
     }
 

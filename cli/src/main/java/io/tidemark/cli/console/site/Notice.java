@@ -5,6 +5,7 @@ import io.tidemark.cli.console.sample.Outage;
 import io.tidemark.cli.console.sample.Sample;
 import io.tidemark.cli.console.view.Status;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Explanation;
 import io.tidemark.cli.support.Units;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -97,6 +98,7 @@ record Notice(Status status, String age, String detail) {
 
     private static String detail(Sample<?> sample) {
         CommandFailure failure = sample.failure();
-        return message(sample) + (failure == null || failure.next().isEmpty() ? "" : " Next: " + failure.next());
+        String next = failure == null ? "" : Explanation.afterRepeatedRead(failure);
+        return message(sample) + (next.isEmpty() ? "" : " Next: " + next);
     }
 }

@@ -56,7 +56,7 @@ final class NoticeTest {
                 .satisfies(notice -> {
                     assertThat(notice.status()).isEqualTo(Status.warning("Cannot read lag"));
                     assertThat(notice.age()).contains("8 s ago");
-                    assertThat(notice.detail()).contains("late", "Next: ");
+                    assertThat(notice.detail()).contains("late", "Next: check the brokers");
                 });
     }
 
