@@ -2,28 +2,20 @@ package io.tidemark.cli.console.records;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds a text in UTF-8 bytes, ignoring the case of A to Z. It uses Knuth-Morris-Pratt, whose time is linear for any input: a search
- * cannot be stopped inside a record. Immutable.
- */
+/** Finds a text in UTF-8 bytes, ignoring the case of A to Z. Immutable. */
 final class Substring {
     private static final byte[] LOWER_CASE = lowerCaseTable();
 
-    private final byte[] wanted;
-
-    /** At i, the length of the longest proper prefix of the first i + 1 bytes that is also their suffix. */
-    private final int[] borders;
+    private final Sequence wanted;
 
     /** @param text not empty */
     Substring(String text) {
-        wanted = text.getBytes(StandardCharsets.UTF_8);
-        borders = new int[wanted.length];
-        for (int i = 0; i < wanted.length; i++) {
-            wanted[i] = lowerCase(wanted[i]);
-            borders[i] = i == 0 ? 0 : extend(borders[i - 1], wanted[i]);
-        }
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        wanted = new Sequence(
+                IntStream.range(0, bytes.length).map(i -> lowerCase(bytes[i])).toArray());
     }
 
     boolean isIn(@Nullable ByteBuffer bytes) {
@@ -32,19 +24,19 @@ final class Substring {
         }
         int matched = 0;
         int at = bytes.position();
-        while (matched < wanted.length) {
+        while (matched < wanted.length()) {
             at = matched == 0 ? nextStart(bytes, at) : at;
             if (at == bytes.limit()) {
                 return false;
             }
-            matched = extend(matched, lowerCase(bytes.get(at++)));
+            matched = wanted.extend(matched, lowerCase(bytes.get(at++)));
         }
         return true;
     }
 
     /** Most bytes pass through this loop only, which the compiler can unroll. */
     private int nextStart(ByteBuffer bytes, int from) {
-        byte first = wanted[0];
+        int first = wanted.first();
         int end = bytes.limit();
         for (int at = from; at < end; at++) {
             if (lowerCase(bytes.get(at)) == first) {
@@ -52,14 +44,6 @@ final class Substring {
             }
         }
         return end;
-    }
-
-    private int extend(int matched, byte next) {
-        int length = matched;
-        while (length > 0 && wanted[length] != next) {
-            length = borders[length - 1];
-        }
-        return wanted[length] == next ? length + 1 : 0;
     }
 
     private static byte lowerCase(byte value) {

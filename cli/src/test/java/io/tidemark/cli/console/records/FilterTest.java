@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +54,45 @@ final class FilterTest {
     void shouldFindTextInKeyValueAndHeaderValues() {
         assertThat(matching(text -> Filter.of("", "", text), "ER-1", "grüße", "Köln", "a=b", "trace", "Kölner", ".*"))
                 .containsExactly("ER-1", "grüße", "Köln", "a=b");
+    }
+
+    @Test
+    void shouldMatchAKeyAsThePageShowsIt() {
+        for (String key : List.of("{\"id\":1,\"name\":\"a b\"}", "\0\0\0*")) {
+            String shown = Content.of(Preview.of(MemoryTopic.bytes(key), 128)).summary();
+
+            assertThat(shown).isNotEqualTo(key);
+            assertThat(Filter.of(shown, "", "").matches(record(key, null)))
+                    .as(shown)
+                    .isTrue();
+            assertThat(Filter.of(shown, "", "").matches(record("{\"id\":1,\"name\":\"ab\"}", null)))
+                    .isFalse();
+            assertThat(Filter.of(shown, "", "").matches(record(null, null))).isFalse();
+        }
+    }
+
+    @Test
+    void shouldFindTextHoweverItIsEscapedIndentedOrCapitalised() {
+        LogRecord record = record(
+                null,
+                "{\"cn\":\"\\u6211\\u7231\",\"e\":\"\\uD83D\\uDE00\",\"url\":\"http:\\/\\/x\\u003fa\",\"ru\": \"МИР 🌍\"}\\u00");
+        Predicate<String> isFound = text -> Filter.of("", "", text).matches(record);
+
+        assertThat(List.of("我爱", "😀", "http://x?a", "мир 🌍", "\"cn\": \"我", "\"ru\":\"м", "\\u6211", "\\u62"))
+                .allMatch(isFound);
+        assertThat(List.of("爱我", "😁", "http://y", "мир🌍", "\"cn\": \"爱")).noneMatch(isFound);
+    }
+
+    @Test
+    void shouldFindTextAmongBytesThatAreNotUtf8() {
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex("f4bfbfbfe2c396c3"));
+
+        assertThat(new DecodedSubstring("ö").isIn(bytes)).isTrue();
+        assertThat(new DecodedSubstring("ü").isIn(bytes)).isFalse();
+    }
+
+    private static LogRecord record(String key, String value) {
+        return new LogRecord(0, 0, MemoryTopic.bytes(key), MemoryTopic.bytes(value), List.of());
     }
 
     @Test
