@@ -23,6 +23,11 @@ public final class PointInTime {
         }
     }
 
+    /** Rewrites {@code 2026-03-01 10:00 UTC} and {@code 2026-03-01 10:00 +01:00} for {@link #parseIso}. */
+    public static String withoutSpaces(String text) {
+        return text.replaceFirst(" UTC$", "").replaceFirst(" (?=[Z+-])", "").replace(' ', 'T');
+    }
+
     private static long parse(String text) {
         if (!text.contains("T")) {
             return LocalDate.parse(text)

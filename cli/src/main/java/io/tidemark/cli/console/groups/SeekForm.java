@@ -10,6 +10,7 @@ import io.tidemark.cli.console.web.Section;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PointInTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,7 @@ record SeekForm(Link action, List<Choice> choices, Map<String, FieldValue> form,
         String option(String value) {
             return switch (this) {
                 case EARLIEST, LATEST -> Output.word(this);
-                case TIME -> value.replace(' ', 'T');
+                case TIME -> PointInTime.withoutSpaces(value);
                 case OFFSET -> value;
                 case SHIFT -> Character.isDigit(value.charAt(0)) ? "+" + value : value;
             };

@@ -5,6 +5,7 @@ import io.tidemark.cli.records.StartOffset;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PointInTime;
 import io.tidemark.cli.support.Units;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.Isolation;
@@ -100,7 +101,7 @@ record Query(
     /** As for {@code consume -o}, where the @ is optional and a time may be copied from the page. */
     private static StartOffset time(String text, Clock clock) {
         try {
-            return StartOffset.parse(text.startsWith("@") ? text : "@" + text.replace(' ', 'T'), clock);
+            return StartOffset.parse((text.startsWith("@") ? "" : "@") + PointInTime.withoutSpaces(text), clock);
         } catch (CommandFailure e) {
             throw invalid("time must be an age such as -5m, a time such as 2026-03-01 10:00 (UTC unless it has a zone),"
                     + " or milliseconds since 1970, not \"" + text + "\"");

@@ -17,6 +17,8 @@ final class SeekFormTest {
         "earliest,'',earliest",
         "latest,'',latest",
         "time,2026-03-01+10:00,2026-03-01T10:00",
+        "time,2026-03-01+10:00:00.000+UTC,2026-03-01T10:00:00.000",
+        "time,2026-03-01+10:00+-05:00,2026-03-01T10:00-05:00",
         "time,-5m,-5m",
         "offset,+42+,42",
         "shift,10,+10",
