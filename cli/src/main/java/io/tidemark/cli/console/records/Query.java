@@ -9,8 +9,11 @@ import io.tidemark.cli.support.PointInTime;
 import io.tidemark.cli.support.Units;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.Isolation;
+import io.tidemark.record.LogRecord;
+import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.runtime.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +113,15 @@ record Query(
 
     private static CommandFailure invalid(String message) {
         return new CommandFailure(ExitCode.USAGE, message);
+    }
+
+    /** Timestamps need not rise with offsets, so records from before the wanted time may follow the first that is not. */
+    boolean matches(LogRecord record) {
+        boolean isTooOld = from == From.TIME
+                && record.timestampMs() != RecordBatchBuilder.NO_TIMESTAMP
+                && record.timestampMs()
+                        < Objects.requireNonNull(start.position()).timestampMs();
+        return !isTooOld && filter.matches(record);
     }
 
     boolean isNewestFirst() {

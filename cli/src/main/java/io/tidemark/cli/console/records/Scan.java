@@ -82,7 +82,7 @@ final class Scan {
             Range range = query.isNewestFirst()
                     ? new Range(unread.end() - offsets, unread.end())
                     : new Range(unread.first(), unread.first() + offsets);
-            window = new Window(cursor.partition, range, query);
+            window = new Window(cursor.partition, range, unread.first(), query);
         }
         return window;
     }
@@ -92,9 +92,9 @@ final class Scan {
         Window done = window();
         window = null;
         Cursor cursor = queue.remove();
-        for (Match match : done.matches()) {
-            raiseRank(cursor, match.timestampMs());
-            page.add(new Ranked(cursor.rank, ++lastSequence, cursor, match));
+        for (Window.Timed each : done.matches()) {
+            raiseRank(cursor, each.timeMs());
+            page.add(new Ranked(cursor.rank, ++lastSequence, cursor, each.match()));
         }
         if (done.records() > 0) {
             raiseRank(cursor, done.edgeTimestampMs());

@@ -8,43 +8,59 @@ import java.util.List;
 
 /**
  * A range of one partition that is read in one piece, in offset order. It keeps the matches that come first in the query's order.
- * Pure; not thread-safe.
+ *
+ * <p>A record counts as no older than those before it in the window. Otherwise one late record with an old timestamp would put its whole
+ * partition behind the others among the newest. Pure; not thread-safe.
  */
 final class Window {
+    /** Offsets that are read before the range only for their timestamps, since the first record may be the late one. */
+    private static final long MAX_LEAD_IN = 4;
+
     private final int partition;
     private final Range range;
     private final Query query;
 
     /** In the query's order. */
-    private final Deque<Match> matches = new ArrayDeque<>();
+    private final Deque<Timed> matches = new ArrayDeque<>();
 
     private long position;
     private long records;
     private long bytes;
+    private long latestMs = Long.MIN_VALUE;
     private long edgeTimestampMs;
 
-    Window(int partition, Range range, Query query) {
+    /** @param timeMs by which it is merged with other partitions */
+    record Timed(Match match, long timeMs) {}
+
+    /** @param lowest the lowest offset that may be read */
+    Window(int partition, Range range, long lowest, Query query) {
         this.partition = partition;
         this.range = range;
         this.query = query;
-        this.position = range.first();
+        // A short range means large records, which cost too much to be read twice.
+        long leadIn = Math.min(MAX_LEAD_IN, (range.end() - range.first()) / MAX_LEAD_IN);
+        this.position = Math.max(lowest, range.first() - leadIn);
     }
 
-    /** Takes the next record of the range, and returns whether more are wanted. */
+    /** Takes the next unread record, and returns whether more are wanted. */
     boolean add(LogRecord record) {
-        if (records == 0 || !query.isNewestFirst()) {
-            edgeTimestampMs = record.timestampMs();
-        }
+        latestMs = Math.max(latestMs, record.timestampMs());
         position = record.offset() + 1;
+        if (record.offset() < range.first()) {
+            return true;
+        }
+        if (records == 0 || !query.isNewestFirst()) {
+            edgeTimestampMs = latestMs;
+        }
         records++;
         bytes += Match.sizeOf(record);
-        if (query.filter().matches(record)) {
-            keep(Match.of(partition, record, query.previews()));
+        if (query.matches(record)) {
+            keep(new Timed(Match.of(partition, record, query.previews()), latestMs));
         }
         return !isDone();
     }
 
-    private void keep(Match match) {
+    private void keep(Timed match) {
         if (!query.isNewestFirst()) {
             matches.addLast(match);
             return;
@@ -77,7 +93,7 @@ final class Window {
     }
 
     long offsetsRead() {
-        return position - range.first();
+        return Math.max(0, position - range.first());
     }
 
     long records() {
@@ -88,20 +104,20 @@ final class Window {
         return bytes;
     }
 
-    List<Match> matches() {
+    List<Timed> matches() {
         return List.copyOf(matches);
     }
 
     /** Once it is done: the last offset, in the query's order, up to which it has kept every match. */
     long edge() {
         if (isFull()) {
-            return matches.getLast().offset();
+            return matches.getLast().match().offset();
         }
         return query.isNewestFirst() ? range.first() : range.end() - 1;
     }
 
     /** Of the last record up to the {@link #edge}, if it has any records. */
     long edgeTimestampMs() {
-        return isFull() ? matches.getLast().timestampMs() : edgeTimestampMs;
+        return isFull() ? matches.getLast().timeMs() : edgeTimestampMs;
     }
 }

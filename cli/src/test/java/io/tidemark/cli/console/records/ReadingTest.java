@@ -135,6 +135,34 @@ final class ReadingTest {
     }
 
     @Test
+    void shouldLeaveOutLaterRecordsFromBeforeTheTime() {
+        topic.partition(0)
+                .add(10, "k", "v")
+                .add(30, "k", "v")
+                .add(19, "k", "v")
+                .add(-1, "k", "v")
+                .add(20, "k", "v");
+
+        assertThat(places(search("time=20"))).containsExactly("0@1", "0@3", "0@4");
+    }
+
+    @Test
+    void shouldNotHideAPartitionBehindOneLateRecord() {
+        for (int late = 50; late < 100; late++) {
+            topic.partitions.clear();
+            for (int offset = 0; offset < 100; offset++) {
+                topic.partition(0).add(offset == late ? 1 : 2_000 + offset, "k", "v");
+                topic.partition(1).add(1_000 + offset, "k", "v");
+            }
+
+            assertThat(places(search("")))
+                    .as("late at %s", late)
+                    .startsWith("0@99")
+                    .endsWith("0@50");
+        }
+    }
+
+    @Test
     void shouldNameOpenTransactionsAndOfflinePartitions() {
         topic.partition(0).add(1).uncommitted = 5;
         IntStream.range(1, 11).forEach(number -> topic.partition(number).isOffline = true);

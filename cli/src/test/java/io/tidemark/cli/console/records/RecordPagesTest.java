@@ -102,7 +102,13 @@ final class RecordPagesTest {
     @Test
     void shouldReadTimesAsThePageAndTheCommandLineWriteThem() {
         long timeMs = clock.wallMs() - 300_000;
-        for (String time : List.of(RecordRow.time(timeMs), RecordRow.time(timeMs) + " UTC", "2024-01-01 00:55 %2B01:00", "-5m", "@" + timeMs, "2024-01-01T00:55%2B01:00")) {
+        for (String time : List.of(
+                RecordRow.time(timeMs),
+                RecordRow.time(timeMs) + " UTC",
+                "2024-01-01 00:55 %2B01:00",
+                "-5m",
+                "@" + timeMs,
+                "2024-01-01T00:55%2B01:00")) {
             assertThat(MemoryTopic.query("time=" + time).start().position())
                     .as(time)
                     .isEqualTo(LogPosition.atTime(timeMs));
