@@ -20,10 +20,10 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
-import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,13 +33,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
  * Reads with the client's consumer, without a group. For one thread.
  *
  * <p>A consumer holds two responses for each leader, a response has at least one whole batch of up to 63 MiB, and a poll decompresses all
- * records that it returns. To bound the heap, only one source of a console reads at a time, from one partition, one record with each poll,
+ * records that it returns. To bound the heap, only one source of a console reads at a time, from one leader, one record with each poll,
  * and it drops what it has fetched ahead when its turn ends.
  */
 final class ConsumerSource implements Source {
@@ -66,6 +65,9 @@ final class ConsumerSource implements Source {
     private final Semaphore turn;
     private final Query query;
     private final Consumer consumer;
+
+    /** By partition, as of the last {@link #extent}. */
+    private final Map<Integer, Integer> leaders = new HashMap<>();
 
     /** @param turn has one permit for all sources, and is fair */
     ConsumerSource(Context context, Semaphore turn, Query query) {
@@ -102,6 +104,7 @@ final class ConsumerSource implements Source {
             if (each.isOffline()) {
                 offline.add(each.partition());
             } else {
+                leaders.put(each.partition(), each.leader());
                 online.add(new TopicPartition(query.topic(), each.partition()));
             }
         }
@@ -132,54 +135,93 @@ final class ConsumerSource implements Source {
     }
 
     @Override
-    public long read(String topicId, int partition, Range range, Predicate<LogRecord> sink, BooleanSupplier isWanted) {
+    public Map<Integer, Long> read(String topicId, List<Part> parts, BooleanSupplier isWanted) {
+        int partition = parts.get(0).partition();
+        Integer leader = leaders.get(partition);
+        List<Part> ofLeader = parts.stream()
+                .filter(part -> part.partition() == partition
+                        || (leader != null && leader.equals(leaders.get(part.partition()))))
+                .toList();
+        String where = ofLeader.size() == 1 ? "partition " + partition : "a partition of broker " + leader;
         turn.acquireUninterruptibly();
         try {
-            consumer.assign(query.topic(), topicId, new TreeMap<>(Map.of(partition, range.first())));
-            return poll(new TopicPartition(query.topic(), partition), range, sink, isWanted);
+            Turn reading = new Turn(ofLeader);
+            consumer.assign(query.topic(), topicId, reading.positions);
+            return reading.run(partition, isWanted);
         } catch (OffsetOutOfRangeException e) {
             throw e.offset() < e.earliest() ? e : explain(e);
         } catch (TidemarkException e) {
             throw explain(e);
         } catch (InvalidBatchException | LogTruncatedException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, cannotRead() + ": partition " + partition + ": " + e.getMessage());
+            throw new CommandFailure(ExitCode.FAILED, cannotRead() + ": " + where + ": " + e.getMessage());
         } catch (OutOfMemoryError e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    cannotRead() + ": a batch of partition " + partition + " does not fit into the console's heap",
+                    cannotRead() + ": a batch of " + where + " does not fit into the console's heap",
                     "start the console with a larger one, such as TIDEMARK_HEAP_OPTS=-Xmx1g");
         } finally {
             endTurn();
         }
     }
 
-    private long poll(TopicPartition partition, Range range, Predicate<LogRecord> sink, BooleanSupplier isWanted) {
-        long startNs = clock.monotonicNs();
-        long position = range.first();
-        boolean wantsMore = true;
-        while (wantsMore && position < range.end()) {
-            long tookNs = clock.monotonicNs() - startNs;
-            if (position > range.first() ? tookNs > TURN.toNanos() : !isWanted.getAsBoolean()) {
-                break;
-            }
-            if (tookNs > cluster.timeout().toNanos()) {
-                throw new CommandFailure(
-                        ExitCode.TIMED_OUT,
-                        cannotRead() + ": the leader of partition " + partition.partition() + " does not respond");
-            }
-            wantsMore = pollOne(range, sink);
-            position = consumer.position(partition);
-        }
-        return position;
-    }
+    /** The polls of one {@link #read}. */
+    private final class Turn {
+        private final SortedMap<Integer, Long> positions = new TreeMap<>();
+        private final Map<TopicPartition, Part> unfinished = new HashMap<>();
+        private boolean hasAdvanced;
 
-    /** A method of its own, so that no variable keeps the record alive during the next poll. */
-    private boolean pollOne(Range range, Predicate<LogRecord> sink) {
-        List<ConsumerRecord> polled = consumer.poll(POLL, 1);
-        return polled.isEmpty()
-                || (polled.get(0).offset() < range.end()
-                        && sink.test(polled.get(0).record()));
+        /** A finished part stays assigned, because a new assignment would drop what was fetched of the others. */
+        private long unwantedBytes;
+
+        Turn(List<Part> parts) {
+            for (Part part : parts) {
+                positions.put(part.partition(), part.range().first());
+                unfinished.put(new TopicPartition(query.topic(), part.partition()), part);
+            }
+        }
+
+        Map<Integer, Long> run(int firstPartition, BooleanSupplier isWanted) {
+            long startNs = clock.monotonicNs();
+            while (!unfinished.isEmpty() && unwantedBytes < SMALL_FETCH_BYTES) {
+                long tookNs = clock.monotonicNs() - startNs;
+                if (hasAdvanced ? tookNs > TURN.toNanos() : !isWanted.getAsBoolean()) {
+                    break;
+                }
+                if (tookNs > cluster.timeout().toNanos()) {
+                    throw new CommandFailure(
+                            ExitCode.TIMED_OUT,
+                            cannotRead() + ": the leader of partition " + firstPartition + " does not respond");
+                }
+                pollOne();
+            }
+            return positions;
+        }
+
+        /** A method of its own, so that no variable keeps the record alive during the next poll. */
+        private void pollOne() {
+            TopicPartition satisfied = null;
+            for (ConsumerRecord polled : consumer.poll(POLL, 1)) {
+                Part part = unfinished.get(polled.partition());
+                if (part == null) {
+                    unwantedBytes += 1 + Match.sizeOf(polled.record());
+                } else if (polled.offset() >= part.range().end() || !part.sink().test(polled.record())) {
+                    satisfied = polled.partition();
+                }
+            }
+            // A poll also passes the offsets without records in other partitions than its record's.
+            unfinished
+                    .entrySet()
+                    .removeIf(each -> advance(each.getKey(), each.getValue().range()));
+            unfinished.remove(satisfied);
+        }
+
+        /** Returns whether the range has been read. */
+        private boolean advance(TopicPartition partition, Range range) {
+            long position = consumer.position(partition);
+            positions.put(partition.partition(), position);
+            hasAdvanced |= position > range.first();
+            return position >= range.end();
+        }
     }
 
     private void endTurn() {

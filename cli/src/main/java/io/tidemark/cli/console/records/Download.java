@@ -61,7 +61,7 @@ final class Download {
 
     private static void read(Source source, String topicId, int partition, Range range, Predicate<LogRecord> sink) {
         try {
-            source.read(topicId, partition, range, sink, () -> true);
+            source.read(topicId, List.of(new Source.Part(partition, range, sink)), () -> true);
         } catch (OffsetOutOfRangeException e) {
             throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }

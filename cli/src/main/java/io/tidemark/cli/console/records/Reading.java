@@ -82,20 +82,21 @@ final class Reading {
     }
 
     private void read(Source source, String topicId, BooleanSupplier isWanted) {
-        Window window = scan.window();
-        long recordsBefore = window.records();
-        long bytesBefore = window.bytes();
+        List<Window> windows = scan.windows();
+        long recordsBefore = windows.stream().mapToLong(Window::records).sum();
+        long bytesBefore = windows.stream().mapToLong(Window::bytes).sum();
+        List<Source.Part> parts = windows.stream()
+                .map(window -> new Source.Part(window.partition(), window.unread(), window::add))
+                .toList();
         try {
-            window.skipTo(source.read(topicId, window.partition(), window.unread(), window::add, isWanted));
+            source.read(topicId, parts, isWanted).forEach(scan::skipTo);
         } catch (OffsetOutOfRangeException e) {
             hasMetDeletion = true;
-            window.skipTo(e.earliest());
+            scan.skipTo(e.partition().partition(), e.earliest());
         } finally {
-            records += window.records() - recordsBefore;
-            bytes += window.bytes() - bytesBefore;
-        }
-        if (window.isDone()) {
-            scan.finishWindow();
+            records += windows.stream().mapToLong(Window::records).sum() - recordsBefore;
+            bytes += windows.stream().mapToLong(Window::bytes).sum() - bytesBefore;
+            windows.stream().filter(Window::isDone).forEach(scan::finish);
         }
     }
 

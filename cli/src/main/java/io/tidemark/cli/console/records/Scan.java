@@ -3,14 +3,16 @@ package io.tidemark.cli.console.records;
 import io.tidemark.cli.records.ConsumeRun.Range;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds one page of matches in some partitions: decides which {@link Window} is read next, and merges the windows' matches by time.
+ * Finds one page of matches in some partitions: decides which {@link Window}s are read next, and merges the windows' matches by time.
  *
  * <p>Timestamps need not rise with offsets. So a match is ranked no earlier than what precedes it in its partition. Each partition then
  * keeps its order, and the next page neither repeats nor skips a match. Pure; not thread-safe.
@@ -19,13 +21,16 @@ final class Scan {
     private static final long FIRST_WINDOW_OFFSETS = 16;
     private static final long MAX_WINDOW_GROWTH = 8;
 
+    /** That are offered to one read. */
+    private static final int MAX_WINDOWS = 256;
+
     /** The consumer fetches beyond the end of a window, so small ones waste much; large ones show their matches late. */
     private static final long WINDOW_BYTES = 32 << 20;
 
     private final Query query;
     private final SortedMap<Integer, Cursor> cursors = new TreeMap<>();
 
-    /** Those with unread offsets. The head is the one that is being read, and changes only while it is not in the queue. */
+    /** Those with unread offsets. A rank changes only while its cursor is not in the queue. */
     private final PriorityQueue<Cursor> queue = new PriorityQueue<>(
             Comparator.<Cursor>comparingLong(cursor -> cursor.rank).thenComparingInt(cursor -> cursor.partition));
 
@@ -34,7 +39,6 @@ final class Scan {
     private final long totalOffsets;
     private long finishedOffsets;
     private long lastSequence;
-    private @Nullable Window window;
 
     private record Ranked(long rank, long sequence, Cursor cursor, Match match) {}
 
@@ -48,6 +52,8 @@ final class Scan {
 
         private long rank = Long.MIN_VALUE;
         private long windowOffsets = FIRST_WINDOW_OFFSETS;
+        private boolean isOnFirstWindow = true;
+        private @Nullable Window window;
 
         Cursor(int partition, Range unread) {
             this.partition = partition;
@@ -73,25 +79,48 @@ final class Scan {
                         && queue.element().rank >= page.last().rank());
     }
 
-    /** The one to read now. The scan must not be done. */
-    Window window() {
-        if (window == null) {
-            Cursor cursor = queue.element();
+    /**
+     * The one to read now, and after it others that may be read with it: every partition's first window is needed, whatever the others
+     * hold. The scan must not be done.
+     */
+    List<Window> windows() {
+        Cursor head = queue.element();
+        Stream<Cursor> others = head.isOnFirstWindow
+                ? queue.stream().filter(cursor -> cursor.isOnFirstWindow && !cursor.equals(head))
+                : Stream.empty();
+        return Stream.concat(Stream.of(head), others)
+                .limit(MAX_WINDOWS)
+                .map(this::window)
+                .toList();
+    }
+
+    private Window window(Cursor cursor) {
+        if (cursor.window == null) {
             Range unread = cursor.unread;
             long offsets = Math.min(cursor.windowOffsets, size(unread));
             Range range = query.isNewestFirst()
                     ? new Range(unread.end() - offsets, unread.end())
                     : new Range(unread.first(), unread.first() + offsets);
-            window = new Window(cursor.partition, range, unread.first(), query);
+            cursor.window = new Window(cursor.partition, range, unread.first(), query);
         }
-        return window;
+        return cursor.window;
     }
 
-    /** Merges the window, which is done, into the page. */
-    void finishWindow() {
-        Window done = window();
-        window = null;
-        Cursor cursor = queue.remove();
+    /** In the partition's window. */
+    void skipTo(int partition, long offset) {
+        window(cursor(partition)).skipTo(offset);
+    }
+
+    private Cursor cursor(int partition) {
+        return Objects.requireNonNull(cursors.get(partition));
+    }
+
+    /** Merges a window that is done into the page. */
+    void finish(Window done) {
+        Cursor cursor = cursor(done.partition());
+        queue.remove(cursor);
+        cursor.window = null;
+        cursor.isOnFirstWindow = false;
         for (Window.Timed each : done.matches()) {
             raiseRank(cursor, each.timeMs());
             page.add(new Ranked(cursor.rank, ++lastSequence, cursor, each.match()));
@@ -136,9 +165,6 @@ final class Scan {
         if (cursor == null || !queue.remove(cursor)) {
             return false;
         }
-        if (window != null && window.partition() == partition) {
-            window = null;
-        }
         finishedOffsets += size(cursor.unread);
         cursors.remove(partition);
         return true;
@@ -151,6 +177,7 @@ final class Scan {
 
     /** The share of the offsets that has been read, from 0 to 1. */
     double share() {
+        Window window = queue.isEmpty() ? null : queue.element().window;
         long read = finishedOffsets + (window == null ? 0 : window.offsetsRead());
         return totalOffsets == 0 ? 1 : (double) read / totalOffsets;
     }

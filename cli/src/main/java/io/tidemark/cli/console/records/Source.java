@@ -2,6 +2,8 @@ package io.tidemark.cli.console.records;
 
 import io.tidemark.cli.records.ConsumeRun.Range;
 import io.tidemark.record.LogRecord;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -10,17 +12,21 @@ import java.util.function.Predicate;
  * if another attempt may succeed.
  */
 interface Source extends AutoCloseable {
+    /** @param sink gets each record, of which it must keep nothing, and returns whether it wants more */
+    record Part(int partition, Range range, Predicate<LogRecord> sink) {}
+
     Extent extent();
 
     /**
-     * Reads the start of a range, or all of it. It returns soon, so that other searches get their turn.
+     * Reads some or all of the first part, and of the others that can share its requests. It returns soon, so that other searches get their
+     * turn.
      *
-     * @param sink gets each record, of which it must keep nothing, and returns whether it wants more
+     * @param parts of different partitions
      * @param isWanted ends a wait when it turns false
-     * @return the offset at which to continue
-     * @throws OffsetOutOfRangeException if the start of the range has been deleted
+     * @return the offsets at which to continue, by partition; none for a part that it has left out
+     * @throws OffsetOutOfRangeException if the start of a range has been deleted
      */
-    long read(String topicId, int partition, Range range, Predicate<LogRecord> sink, BooleanSupplier isWanted);
+    Map<Integer, Long> read(String topicId, List<Part> parts, BooleanSupplier isWanted);
 
     @Override
     void close();

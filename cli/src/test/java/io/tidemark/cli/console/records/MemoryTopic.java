@@ -14,21 +14,25 @@ import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A topic whose sources return after a few records, as a turn of the real one ends. */
 final class MemoryTopic {
     private static final int RECORDS_PER_READ = 7;
+    private static final int LEADERS = 3;
 
     final SortedMap<Integer, Partition> partitions = new TreeMap<>();
     String id = "first";
     Runnable beforeEachCall = () -> {};
     int openSources;
     int extents;
+    int reads;
 
     static final class Partition {
         final TreeMap<Long, LogRecord> records = new TreeMap<>();
@@ -117,9 +121,16 @@ final class MemoryTopic {
         }
 
         @Override
-        public long read(
-                String topicId, int partition, Range range, Predicate<LogRecord> sink, BooleanSupplier isWanted) {
+        public Map<Integer, Long> read(String topicId, List<Part> parts, BooleanSupplier isWanted) {
             beforeEachCall.run();
+            reads++;
+            return parts.stream()
+                    .filter(part -> (part.partition() - parts.get(0).partition()) % LEADERS == 0)
+                    .collect(Collectors.toMap(
+                            Part::partition, part -> read(part.partition(), part.range(), part.sink())));
+        }
+
+        private long read(int partition, Range range, Predicate<LogRecord> sink) {
             Partition log = partitions.get(partition);
             if (log.isOffline) {
                 throw new CommandFailure(ExitCode.TIMED_OUT, "no leader");

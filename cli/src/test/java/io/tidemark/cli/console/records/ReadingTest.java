@@ -105,6 +105,29 @@ final class ReadingTest {
     }
 
     @Test
+    void shouldReadThePartitionsOfALeaderTogether() {
+        IntStream.range(0, 150).forEach(number -> topic.partition(number).add(number, "k", "v"));
+
+        assertThat(places(search("")))
+                .hasSize(Query.MAX_MATCHES)
+                .startsWith("149@0")
+                .endsWith("100@0");
+        assertThat(topic.reads).isEqualTo(3);
+    }
+
+    @Test
+    void shouldGoOnWhenRetentionOvertakesAPartitionThatIsReadWithAnother() {
+        topic.partition(0).add(1);
+        topic.partition(3).add(3);
+        Query query = MemoryTopic.query("");
+        Reading reading = new Reading(query, null);
+        reading.step(topic.open(query), () -> true);
+        topic.partition(3).start = 2;
+
+        assertThat(places(finish(reading, query))).containsExactly("3@2", "0@0");
+    }
+
+    @Test
     void shouldFindTheNewestRecordsBehindALongGap() {
         topic.partition(0).add(2).gap(1_000_000_000_000L).add(1).gap(100);
         topic.partition(1);
