@@ -51,6 +51,9 @@ final class ConsumerSource implements Source {
     /** Without a filter, a few records of each partition fill the page. */
     private static final int SMALL_FETCH_BYTES = 64 << 10;
 
+    /** What a record that a turn must pass over counts as, at least: each costs a poll. */
+    private static final int MIN_UNWANTED_BYTES = 128;
+
     /** Only offsets that exist are read, and a fetch that waits at the end of one partition delays that of the next. */
     private static final Duration FETCH_WAIT = Duration.ofMillis(2);
 
@@ -203,7 +206,7 @@ final class ConsumerSource implements Source {
             for (ConsumerRecord polled : consumer.poll(POLL, 1)) {
                 Part part = unfinished.get(polled.partition());
                 if (part == null) {
-                    unwantedBytes += 1 + Match.sizeOf(polled.record());
+                    unwantedBytes += Math.max(MIN_UNWANTED_BYTES, Match.sizeOf(polled.record()));
                 } else if (polled.offset() >= part.range().end() || !part.sink().test(polled.record())) {
                     satisfied = polled.partition();
                 }
