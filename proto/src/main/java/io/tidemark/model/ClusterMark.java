@@ -54,6 +54,11 @@ public record ClusterMark(
         return new ClusterMark(count, controllerEpoch, partitionEpoch, Math.max(nextProducerId, end), brokers);
     }
 
+    /** This mark after the broker has itself raised the controller epoch in ZooKeeper. */
+    public ClusterMark afterControllerEpoch(int epoch) {
+        return new ClusterMark(count, Math.max(controllerEpoch, epoch), partitionEpoch, nextProducerId, brokers);
+    }
+
     /** The same with another count. */
     public ClusterMark withCount(long other) {
         return new ClusterMark(other, controllerEpoch, partitionEpoch, nextProducerId, brokers);

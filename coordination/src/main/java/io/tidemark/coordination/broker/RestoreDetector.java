@@ -176,8 +176,13 @@ public final class RestoreDetector {
                         path,
                         storedCount,
                         before);
+                // On disk at once, so that a second restore of the same backup does not lead to the same epochs.
+                int announced = RestoreNodes.announcedEpoch(mark, epoch);
+                seen = seen.afterControllerEpoch(announced);
+                onWritten(mark.afterControllerEpoch(announced), done);
+            } else {
+                onWritten(mark, done);
             }
-            onWritten(mark, done);
         });
     }
 

@@ -70,7 +70,7 @@ public final class RestoreNodes {
             ClusterMark seen, @Nullable ZkNode epoch, @Nullable ZkNode controller, @Nullable ZkNode restored) {
         ClusterMark reported =
                 seen.merge(decode(RESTORED, restored).toOptional().orElse(ClusterMark.NONE));
-        int raised = Math.max(controllerEpoch(epoch), seen.controllerEpoch()) + CONTROLLER_EPOCH_GAP;
+        int raised = announcedEpoch(seen, epoch);
         String carry = epoch == null
                 ? ZkCodec.NOTHING_CARRIED
                 : ZkCodec.decodeControllerEpoch(epoch.data()).carry();
@@ -81,6 +81,11 @@ public final class RestoreNodes {
             operations.add(new ZkOp.Delete(ZkPaths.CONTROLLER, controller.stat().version()));
         }
         return operations;
+    }
+
+    /** The controller epoch that {@link #announce} writes. */
+    public static int announcedEpoch(ClusterMark seen, @Nullable ZkNode epoch) {
+        return Math.max(controllerEpoch(epoch), seen.controllerEpoch()) + CONTROLLER_EPOCH_GAP;
     }
 
     /** The epoch in {@link ZkPaths#CONTROLLER_EPOCH}; 0 if the node is absent or unreadable. */

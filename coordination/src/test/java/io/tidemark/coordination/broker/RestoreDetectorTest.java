@@ -90,10 +90,27 @@ final class RestoreDetectorTest {
         detector.applied(new ClusterUpdate(true, new TreeMap<>(), 2, List.of(), List.of()), 5_000);
         pass(Duration.ofSeconds(1));
 
-        assertThat(ZkCodec.decodeControllerEpoch(
-                                tree.get(ZkPaths.CONTROLLER_EPOCH).value().data())
-                        .orThrow())
-                .isGreaterThan(5_000);
+        assertThat(controllerEpoch()).isGreaterThan(5_000);
+    }
+
+    @Test
+    void shouldRaiseTheControllerEpochFurtherWhenTheSameBackupIsRestoredAgain() {
+        ZkTree backup = tree.backup();
+        pass(Duration.ofSeconds(31));
+        tree.restore(backup);
+        restart();
+        assertThat(controllerEpoch()).isEqualTo(1_003);
+
+        tree.restore(backup);
+        restart();
+
+        assertThat(controllerEpoch()).isEqualTo(2_003);
+    }
+
+    private int controllerEpoch() {
+        return ZkCodec.decodeControllerEpoch(
+                        tree.get(ZkPaths.CONTROLLER_EPOCH).value().data())
+                .orThrow();
     }
 
     private void restart() {
