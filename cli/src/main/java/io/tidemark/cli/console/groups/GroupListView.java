@@ -40,8 +40,8 @@ record GroupListView(
 
     private static final Columns<Row> COLUMNS = Columns.<Row>none()
             .text("Group", Row::group)
-            .number("Lag in records", row -> row.lag.records().order())
-            .number("Lag in seconds", row -> row.lag.seconds().order())
+            .number("Lag in records", row -> row.lag.records().value())
+            .number("Lag in seconds", row -> row.lag.seconds().value())
             .text("State", row -> row.status.text())
             .text("Protocol", Row::protocol)
             .number("Members", Row::memberCount);

@@ -18,12 +18,7 @@ record Lag(Amount records, Amount seconds, boolean hasFailures, String note) {
     private static final double TENTHS_BELOW_SECONDS = 10;
 
     /** @param value NaN if there is none */
-    record Amount(double value, String text) {
-        /** Puts an amount without a value below all others. */
-        double order() {
-            return Double.isNaN(value) ? -1 : value;
-        }
-    }
+    record Amount(double value, String text) {}
 
     static Lag of(List<LagReport.Row> rows) {
         if (rows.isEmpty()) {

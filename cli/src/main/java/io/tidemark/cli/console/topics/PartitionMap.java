@@ -47,9 +47,6 @@ record PartitionMap(
 
     private static final int COLUMNS_BEFORE_BROKERS = 2;
 
-    /** Sorts below every figure. */
-    private static final double UNKNOWN = -1;
-
     /**
      * @param live by id
      * @param outages the ids of the brokers that are down or do not respond
@@ -98,9 +95,9 @@ record PartitionMap(
             .text("State", item -> PartitionState.of(item.partition))
             .number(
                     "End offset",
-                    item -> item.endOffset().map(Long::doubleValue).orElse(UNKNOWN))
-            .number("Size", item -> item.size().map(Long::doubleValue).orElse(UNKNOWN))
-            .number("Bytes in", item -> item.bytesIn().orElse(UNKNOWN));
+                    item -> item.endOffset().map(Long::doubleValue).orElse(Double.NaN))
+            .number("Size", item -> item.size().map(Long::doubleValue).orElse(Double.NaN))
+            .number("Bytes in", item -> item.bytesIn().orElse(Double.NaN));
 
     static PartitionMap of(Request request, Facts facts) {
         Columns.Table<Item> table = COLUMNS.table(request, chosen(request, facts), Function.identity());

@@ -26,9 +26,6 @@ record TopicList(
         String shown,
         @Nullable Hidden hidden,
         boolean allowsChanges) {
-    /** Sorts below every figure. */
-    private static final double UNKNOWN = -1;
-
     private static final Columns<TopicSummary> COLUMNS = Columns.<TopicSummary>none()
             .text("Name", each -> each.name().toLowerCase(Locale.ROOT))
             .text("State", TopicSummary::state)
@@ -38,9 +35,9 @@ record TopicList(
                     "Size",
                     each -> each.totals()
                             .map(totals -> (double) totals.sizeBytes())
-                            .orElse(UNKNOWN))
-            .number("Bytes in", each -> each.rate().map(Storage.Rate::bytes).orElse(UNKNOWN))
-            .number("Records in", each -> each.rate().map(Storage.Rate::records).orElse(UNKNOWN))
+                            .orElse(Double.NaN))
+            .number("Bytes in", each -> each.rate().map(Storage.Rate::bytes).orElse(Double.NaN))
+            .number("Records in", each -> each.rate().map(Storage.Rate::records).orElse(Double.NaN))
             .unsorted("Own settings");
 
     /** @param link to the same list with them */
