@@ -49,6 +49,11 @@ public final class CommandRunner {
         return connected(invocation).line();
     }
 
+    /** What makes a command that a page suggests reach this cluster, and not that of the shell's current profile. */
+    public String connectionOptions() {
+        return Invocation.joined(connected(Invocation.of()).words());
+    }
+
     /** Answers the command's prompt, if it has one. */
     Invocation confirmed(Invocation invocation) {
         CommandLine command = commandLines.create(invocation.command().get(0));

@@ -59,7 +59,11 @@ public record Invocation(List<String> command, List<String> arguments, List<Stri
 
     /** As it is typed into a shell. */
     String line() {
-        return words().stream().map(Invocation::quoted).collect(Collectors.joining(" ", "tidemark ", ""));
+        return "tidemark " + joined(words());
+    }
+
+    static String joined(List<String> words) {
+        return words.stream().map(Invocation::quoted).collect(Collectors.joining(" "));
     }
 
     /** A page writes invisible characters out, so only their bytes in {@code $'...'} survive being copied from it. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterPage {
     record View(
             String clusterId,
+            String connection,
             @Nullable Verdict verdict,
             String brokers,
             String topics,
@@ -67,10 +68,11 @@ public final class ClusterPage {
                                         watch.usage()),
                                 Outage.of(watch),
                                 throughput(watch),
+                                context.commands().connectionOptions(),
                                 context.sampling().clock().wallMs()));
     }
 
-    static Page page(Samples samples, Map<Integer, Outage> outages, Chart throughput, long nowMs) {
+    static Page page(Samples samples, Map<Integer, Outage> outages, Chart throughput, String connection, long nowMs) {
         Rack.Facts facts = new Rack.Facts(
                 ClusterWatch.isUnreachable(samples.live, nowMs),
                 samples.live.find().orElse(Metadata.NONE),
@@ -86,6 +88,7 @@ public final class ClusterPage {
                 !facts.isUnreachable() && samples.health.failure() == null && !samples.health.isOverdue(nowMs);
         View view = new View(
                 facts.live().clusterId(),
+                connection,
                 samples.health
                         .map(health -> isCurrent ? Verdict.of(health, outages.values()) : Verdict.unknown(health))
                         .value(),

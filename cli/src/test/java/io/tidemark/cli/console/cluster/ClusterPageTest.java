@@ -37,6 +37,7 @@ final class ClusterPageTest {
                         LIVE, health.map(unused -> metadata), health, Sample.none("states"), storage, usage),
                 Map.of(),
                 Chart.of("throughput", "Throughput", Chart.Unit.BYTES_PER_SECOND, List.of(new History.Point(0, 1_500))),
+                "--profile=prod",
                 nowMs);
         return Templates.render(page.template(), page.model());
     }
@@ -52,6 +53,14 @@ final class ClusterPageTest {
                 0);
 
         assertThat(page(HEALTHY, 0)).contains("Throughput", "1.5 kB/s", "2.5 kB/s");
+    }
+
+    @Test
+    void shouldAimASuggestedCommandAtThisCluster() {
+        ClusterHealth.Problem down = new ClusterHealth.Problem(ClusterHealth.Kind.BROKER_MISSING, "3", "is not live");
+
+        assertThat(page(HEALTHY.map(unused -> new ClusterHealth(new TreeMap<>(), List.of(down))), 0))
+                .containsPattern("<code>tidemark broker decommission 3 <span[^>]*>--profile&#x3D;prod</span></code>");
     }
 
     @Test
