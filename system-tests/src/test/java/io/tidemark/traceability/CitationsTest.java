@@ -62,6 +62,10 @@ final class CitationsTest {
     private static List<String> marksIn(List<Path> files, Pattern pattern) throws IOException {
         List<String> found = new ArrayList<>();
         for (Path file : files) {
+            // Compressed bytes are no text, and spell short marks by chance.
+            if (file.toString().endsWith(".png")) {
+                continue;
+            }
             // Latin-1 decodes any file, and the marks are ASCII.
             marksIn(Files.readString(file, StandardCharsets.ISO_8859_1), pattern)
                     .forEach(mark -> found.add(ROOT.relativize(file) + ": " + mark));
