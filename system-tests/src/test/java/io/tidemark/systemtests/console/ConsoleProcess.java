@@ -62,6 +62,6 @@ final class ConsoleProcess implements AutoCloseable {
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
-        assertThat(errors()).doesNotContain("ERROR", "\tat ");
+        assertThat(errors()).doesNotContain("ERROR", "Error", "\tat ");
     }
 }

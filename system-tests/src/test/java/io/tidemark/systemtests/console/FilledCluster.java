@@ -1,9 +1,9 @@
 package io.tidemark.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.tidemark.cli.dev.LocalCluster;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -56,9 +56,10 @@ final class FilledCluster implements AutoCloseable {
     void start() {
         cluster.start();
         inBatches(topics, topic -> create(topic, ATTEMPTS));
-        Metadata metadata = await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> admin.describeCluster().join(), all -> all.topics().size() == topics);
+        assertThat(Pause.until(() -> admin.describeCluster().join().topics().size() == topics, TIMEOUT))
+                .as("all topics are listed")
+                .isTrue();
+        Metadata metadata = admin.describeCluster().join();
         inBatches(groups(), group -> commit(group, metadata.topicId(name(group))));
         try (Producer producer = Tidemark.producer(ProducerConfig.of(cluster.bootstrapEndpoints()))) {
             inBatches(

@@ -3,7 +3,6 @@ package io.tidemark.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonParser;
 import io.tidemark.cli.dev.LocalCluster;
 import io.tidemark.cli.support.Units;
 import io.tidemark.client.Tidemark;
@@ -21,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,8 +63,7 @@ final class LargeSearchIT {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static LocalCluster cluster;
-    private static Process console;
-    private static Path errors;
+    private static ConsoleProcess console;
     private static URI url;
 
     private Duration slowest = Duration.ZERO;
@@ -77,31 +74,21 @@ final class LargeSearchIT {
         cluster = LocalCluster.openOrCreate(
                 directory.resolve("cluster"), new LocalCluster.Plan(1, "1g", Map.of(), ""), line -> {});
         cluster.start();
-        errors = directory.resolve("console.err");
-        String command =
-                Path.of(System.getProperty("tidemark.home"), "bin", "tidemark").toString();
-        ProcessBuilder builder = new ProcessBuilder(command, "console", "-b", cluster.bootstrap(), "-o", "jsonl")
-                .redirectError(errors.toFile());
-        builder.environment().put("TIDEMARK_HEAP_OPTS", "-Xmx256m");
-        console = builder.start();
-        String printed = console.inputReader().readLine();
-        assertThat(printed).as(Files.readString(errors)).isNotNull();
-        url = URI.create(
-                JsonParser.parseString(printed).getAsJsonObject().get("url").getAsString());
+        console = new ConsoleProcess(
+                directory, List.of("-b", cluster.bootstrap()), Map.of("TIDEMARK_HEAP_OPTS", "-Xmx256m"));
+        url = console.url();
     }
 
     @AfterAll
     static void stop() {
-        if (console != null) {
-            console.destroyForcibly();
+        try (ConsoleProcess ended = console) {
+            cluster.killAll();
         }
-        cluster.killAll();
     }
 
     @AfterEach
-    void judge(TestInfo test) throws IOException {
+    void judge(TestInfo test) {
         System.out.println(test.getDisplayName() + ": the slowest page took " + slowest.toMillis() + " ms");
-        assertThat(Files.readString(errors)).doesNotContain("Error", "ERROR");
         assertThat(slowest).isLessThan(MAX_PAGE_TIME);
     }
 
