@@ -232,7 +232,7 @@ final class ConsoleAccessIT {
                         .toList());
     }
 
-    // Fails if: Sample.refused keeps its value; KnownGroups keeps a group that is no longer listed
+    // Fails if: Sample.failed keeps a refused value; KnownGroups keeps a group that is no longer listed
     @Test
     @Order(Order.DEFAULT + 1)
     void shouldHideNamesWhenTheirRightsAreRevoked() {

@@ -374,7 +374,7 @@ final class ConsoleIT {
         rules.check();
     }
 
-    // Fails if: Notice.isUnreachable is always false; a sampler ends at its first failure
+    // Fails if: ClusterWatch.isUnreachable is always false; a sampler ends at its first failure
     @Test
     @Order(Order.DEFAULT + 2)
     void shouldSayThatTheClusterIsUnreachableAndRecover() {
