@@ -97,10 +97,14 @@ public final class Admin implements AutoCloseable {
         this.groups = new GroupAdmin(
                 new CoordinatorCalls(cluster, new GroupCalls(cluster), futures, timeout, this::describeTopic));
         this.transactions = new TransactionAdmin(
-                calls,
+                this,
                 new CoordinatorCalls(
                         cluster, GroupCalls.ofTransactions(cluster), futures, timeout, this::describeTopic));
         runtime.loop().execute(brokers::start);
+    }
+
+    AdminCalls calls() {
+        return calls;
     }
 
     /** Returns the operations on consumer groups, which are usable until this client is closed. */

@@ -17,17 +17,17 @@ import java.util.concurrent.CompletableFuture;
  * the admin's timeout, and futures fail with a {@link TidemarkException}.
  */
 public final class TransactionAdmin {
-    private final AdminCalls leaders;
+    private final Admin admin;
     private final CoordinatorCalls calls;
 
-    TransactionAdmin(AdminCalls leaders, CoordinatorCalls calls) {
-        this.leaders = leaders;
+    TransactionAdmin(Admin admin, CoordinatorCalls calls) {
+        this.admin = admin;
         this.calls = calls;
     }
 
     /** Returns a view that waits this long for a coordinator, instead of the admin's timeout. It is closed with the admin. */
     public TransactionAdmin withTimeout(Duration timeout) {
-        return new TransactionAdmin(leaders, calls.withTimeout(timeout));
+        return new TransactionAdmin(admin, calls.withTimeout(timeout));
     }
 
     /**
@@ -55,7 +55,7 @@ public final class TransactionAdmin {
 
     /** The idempotent and transactional producers that a partition's leader knows. */
     public CompletableFuture<List<ActiveProducer>> producers(TopicPartition partition) {
-        return leaders.sendToLeader(partition, TransactionAdminMapper.producers(partition));
+        return admin.calls().sendToLeader(partition, TransactionAdminMapper.producers(partition));
     }
 
     /**
@@ -64,7 +64,7 @@ public final class TransactionAdmin {
      * INVALID_TXN_STATE if none begins there, which is also the outcome of a retry after a lost response.
      */
     public CompletableFuture<Long> abortHanging(TopicPartition partition, long firstOffset) {
-        return leaders.sendToLeader(partition, TransactionAdminMapper.abortHanging(partition, firstOffset));
+        return admin.calls().sendToLeader(partition, TransactionAdminMapper.abortHanging(partition, firstOffset));
     }
 
     /** On the loop. */
