@@ -259,7 +259,7 @@ final class ConsoleAccessIT {
             // Only a client that is active is listed.
             consumers.forEach(consumer -> consumer.poll(Duration.ZERO));
             SortedMap<String, String> shown = namesOnAllPages(http(user));
-            assertThat(shown).containsOnlyKeys(expected);
+            assertThat(shown.keySet()).as("%s", shown).containsExactlyInAnyOrderElementsOf(expected);
         });
         String printed = Stream.of("topic list", "group list", "group describe sales-group", "txn list", "client top")
                 .map(command -> execute(user, command + " -o json").out())
