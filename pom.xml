@@ -14,6 +14,7 @@
     <module>proto</module>
     <module>broker-core</module>
     <module>replication</module>
+    <module>tiering</module>
     <module>coordination</module>
     <module>client</module>
     <module>kafka-wire</module>
@@ -315,6 +316,11 @@
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>transactions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tiering</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

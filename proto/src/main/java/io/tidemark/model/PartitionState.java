@@ -17,6 +17,7 @@ import java.util.List;
  * @param effectiveMinIsr min(configured, {@link #replicationFactor}); changed by the controller only
  * @param controllerEpoch epoch of the controller that wrote this state
  * @param movement what reassignments are doing to it
+ * @param tier whether it is tiered
  */
 public record PartitionState(
         TopicId topicId,
@@ -29,7 +30,8 @@ public record PartitionState(
         List<Member> eligible,
         int effectiveMinIsr,
         int controllerEpoch,
-        Movement movement) {
+        Movement movement,
+        TierState tier) {
     /** The value of {@link #leader} while the partition has none. */
     public static final int NO_LEADER = -1;
 
@@ -37,6 +39,51 @@ public record PartitionState(
         replicas = List.copyOf(replicas);
         isr = List.copyOf(isr);
         eligible = List.copyOf(eligible);
+    }
+
+    /** Of a partition that is not tiered. */
+    public PartitionState(
+            TopicId topicId,
+            TopicPartition partition,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Member> isr,
+            List<Member> eligible,
+            int effectiveMinIsr,
+            int controllerEpoch,
+            Movement movement) {
+        this(
+                topicId,
+                partition,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                isr,
+                eligible,
+                effectiveMinIsr,
+                controllerEpoch,
+                movement,
+                TierState.NONE);
+    }
+
+    /** The same with another tier state; no epoch changes. */
+    public PartitionState withTier(TierState changed) {
+        return new PartitionState(
+                topicId,
+                partition,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                isr,
+                eligible,
+                effectiveMinIsr,
+                controllerEpoch,
+                movement,
+                changed);
     }
 
     /** The same with other replicas, or another movement; no epoch changes. */
@@ -52,7 +99,8 @@ public record PartitionState(
                 eligible,
                 effectiveMinIsr,
                 controllerEpoch,
-                moving);
+                moving,
+                tier);
     }
 
     /** The number of replicas without those that are being added. */

@@ -264,7 +264,43 @@ public enum SafetyRule {
     ONLY_LEADER_REJECTS_OFFSET("F2", "follower calls a valid offset out of range"),
 
     /** A connection's first request waits for its client's debt. Without it a client exceeds its quota by reconnecting. */
-    DEBT_OUTLIVES_CONNECTION("Q1", "new connection ignores its client's debt");
+    DEBT_OUTLIVES_CONNECTION("Q1", "new connection ignores its client's debt"),
+
+    /** A leader uploads below the last stable offset. Without it the tier holds records that are truncated or aborted later. */
+    UPLOAD_ONLY_STABLE("R1", "upload to the log end"),
+
+    /** A writer puts its claim before it reads the head. Without it a deposed leader confirms parts that its successor never sees. */
+    CLAIM_BEFORE_LIST("R2", "tier opened without a claim"),
+
+    /** A manifest counts once a listing shows no higher writer. Without it a deposed leader evicts what the head does not name. */
+    LIST_CONFIRMS_MANIFEST("R2", "manifest confirmed without a listing"),
+
+    /** A sweep follows a confirmed manifest. Without it a writer deletes objects that the head names. */
+    SWEEP_WHEN_CONFIRMED("R3", "sweep before confirmation"),
+
+    /** A leader that may have lost records opens the tier before it serves. Without it offsets in the tier are given out again. */
+    LOSS_WAITS_FOR_TIER("R4", "loss epoch ignored"),
+
+    /** The tier end rises only while the min-ISR gate is open. Without it an eligible replica lacks tiered records. */
+    UPLOAD_NEEDS_MIN_ISR("R4", "upload below min ISR"),
+
+    /** The log start of a tiered partition is that of its tier. Without it consumers skip what was evicted. */
+    LOG_START_OF_TIER("R5", "local start reported as the log start"),
+
+    /** A part lists every abort that overlaps it. Without it aborted records are read as committed. */
+    PART_LISTS_LATER_ABORTS("R6", "aborts whose marker is in a later part omitted"),
+
+    /** A replica that restarts at the tier end takes its producer states from there. Without it retries are appended again. */
+    RESTART_KEEPS_PRODUCERS("R7", "producer states dropped at a restart from the tier"),
+
+    /** Only a leader that may have lost records waits for the store. Without it an outage of the store stops producers. */
+    ONLY_LOSS_WAITS("R8", "every leader waits for the tier"),
+
+    /** A restored topic has a higher generation than its writers so far. Without it the old cluster is not fenced. */
+    RESTORE_RAISES_GENERATION("R9", "restore keeps the generation"),
+
+    /** A sweep deletes the orphans of earlier writers too. Without it a failover leaves objects forever. */
+    SWEEP_COVERS_LOWER_WRITERS("R10", "only own objects swept");
 
     private final String rule;
     private final String fault;
@@ -280,7 +316,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1, F2 and Q1). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1, F2, Q1 and R1 to R10). */
     public String rule() {
         return rule;
     }

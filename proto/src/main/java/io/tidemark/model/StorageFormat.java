@@ -11,6 +11,9 @@ public final class StorageFormat {
     /** ZooKeeper may hold topics that do not fit one request. Whatever else the second release cannot read waits for this format too. */
     public static final int LARGE_TOPICS = 3;
 
+    /** Topics may be tiered: an older broker would take its local start for the log start. */
+    public static final int TIERING = LARGE_TOPICS;
+
     /** The highest that this build supports; new clusters begin with it. */
     public static final int LATEST = LARGE_TOPICS;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class CitationsTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern MARK =
-            Pattern.compile("\\b(?:DESIGN|KNOWN_BUGS|OPERATIONS|REQUIREMENTS|S\\d{1,2}|[Ss]cenario \\d+)\\b");
+            Pattern.compile("\\b(?:DESIGN|KNOWN_BUGS|OPERATIONS|REQUIREMENTS|S(?!3\\b)\\d{1,2}|[Ss]cenario \\d+)\\b");
     /** An issue of another project, named with its owner, is a valid citation. */
     private static final Pattern ISSUE_MARK = Pattern.compile("(?i)(?<!'s )\\b(?:issue|must show) #?\\d+");
 
@@ -55,7 +55,7 @@ final class CitationsTest {
     void shouldRecogniseMarksOnlyAsWholeWords() {
         assertThat(marksIn("S5, DESIGN 3 (KNOWN_BUGS 44); OPERATIONS.md and REQUIREMENTS section 2", MARK))
                 .containsExactly("S5", "DESIGN", "KNOWN_BUGS", "OPERATIONS", "REQUIREMENTS");
-        assertThat(marksIn("I12, KAFKA-7415, MAX_OPERATIONS, PKCS12, operations.md", MARK))
+        assertThat(marksIn("I12, KAFKA-7415, MAX_OPERATIONS, PKCS12, Amazon S3, operations.md", MARK))
                 .isEmpty();
     }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param compaction whether and when the log is compacted
  * @param flush when the log is forced to disk
  * @param producerIdExpiration how long the state of a silent producer is kept ({@code producer.id.expiration.ms})
+ * @param tiering whether old records move to a bucket
  */
 public record LogConfig(
         SegmentConfig segments,
@@ -18,7 +19,8 @@ public record LogConfig(
         RetentionConfig retention,
         CompactionConfig compaction,
         FlushConfig flush,
-        Duration producerIdExpiration) {
+        Duration producerIdExpiration,
+        TieringConfig tiering) {
     /** What a broker without any configured value uses. */
     public static final LogConfig DEFAULTS = new LogConfig(
             SegmentConfig.DEFAULTS,
@@ -36,29 +38,45 @@ public record LogConfig(
         }
     }
 
+    /** Of a log that is not tiered. */
+    public LogConfig(
+            SegmentConfig segments,
+            MessageConfig messages,
+            RetentionConfig retention,
+            CompactionConfig compaction,
+            FlushConfig flush,
+            Duration producerIdExpiration) {
+        this(segments, messages, retention, compaction, flush, producerIdExpiration, TieringConfig.DEFAULTS);
+    }
+
+    /** The same with other tiering. */
+    public LogConfig with(TieringConfig changed) {
+        return new LogConfig(segments, messages, retention, compaction, flush, producerIdExpiration, changed);
+    }
+
     /** The same with other segments. */
     public LogConfig with(SegmentConfig changed) {
-        return new LogConfig(changed, messages, retention, compaction, flush, producerIdExpiration);
+        return new LogConfig(changed, messages, retention, compaction, flush, producerIdExpiration, tiering);
     }
 
     /** The same with other limits of what is accepted. */
     public LogConfig with(MessageConfig changed) {
-        return new LogConfig(segments, changed, retention, compaction, flush, producerIdExpiration);
+        return new LogConfig(segments, changed, retention, compaction, flush, producerIdExpiration, tiering);
     }
 
     /** The same with another retention. */
     public LogConfig with(RetentionConfig changed) {
-        return new LogConfig(segments, messages, changed, compaction, flush, producerIdExpiration);
+        return new LogConfig(segments, messages, changed, compaction, flush, producerIdExpiration, tiering);
     }
 
     /** The same with another compaction. */
     public LogConfig with(CompactionConfig changed) {
-        return new LogConfig(segments, messages, retention, changed, flush, producerIdExpiration);
+        return new LogConfig(segments, messages, retention, changed, flush, producerIdExpiration, tiering);
     }
 
     /** The same with other flushes. */
     public LogConfig with(FlushConfig changed) {
-        return new LogConfig(segments, messages, retention, compaction, changed, producerIdExpiration);
+        return new LogConfig(segments, messages, retention, compaction, changed, producerIdExpiration, tiering);
     }
 
     /** The same with another segment size. */
@@ -78,6 +96,6 @@ public record LogConfig(
 
     /** The same with another expiration of silent producers. */
     public LogConfig withProducerIdExpiration(Duration expiration) {
-        return new LogConfig(segments, messages, retention, compaction, flush, expiration);
+        return new LogConfig(segments, messages, retention, compaction, flush, expiration, tiering);
     }
 }

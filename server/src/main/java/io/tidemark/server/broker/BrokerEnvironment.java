@@ -16,7 +16,10 @@ import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.clock.ClockMonitor;
 import io.tidemark.server.clock.ClusterClock;
+import io.tidemark.tiering.TierSettings;
+import io.tidemark.tiering.store.Bucket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -68,6 +71,16 @@ public interface BrokerEnvironment {
     /** Monotonic nanoseconds, by which reads and appends are timed. In the simulator no time passes during a task, so it has its own. */
     default LongSupplier diskClock() {
         return clock()::monotonicNs;
+    }
+
+    /** The store of tiered topics; empty if none is configured. */
+    default Optional<Bucket> bucket() {
+        return Optional.empty();
+    }
+
+    /** As configured. The simulator has smaller parts and shorter times than a configuration file may set. */
+    default TierSettings tierSettings() {
+        return TierSettings.DEFAULTS;
     }
 
     BootId bootId();

@@ -1,0 +1,50 @@
+package io.tidemark.tiering.format;
+
+import io.tidemark.model.TopicId;
+import java.util.List;
+import java.util.Locale;
+
+/** The keys of one partition's objects. */
+public record TierKeys(TopicId topicId, int partition) {
+    public String metaPrefix() {
+        return this + "/meta/";
+    }
+
+    public String dataPrefix() {
+        return this + "/data/";
+    }
+
+    public String of(MetaName name) {
+        return metaPrefix() + name;
+    }
+
+    public String of(DataName name) {
+        return dataPrefix() + name;
+    }
+
+    /** Sorts before the keys of all data with this base offset, and after those with a lower one. */
+    public String beforeData(long baseOffset) {
+        return dataPrefix() + String.format(Locale.ROOT, "%020d", baseOffset);
+    }
+
+    /** The names among keys with {@link #metaPrefix()}. Foreign objects are left out, so nothing ever deletes them. */
+    public List<MetaName> metaNames(List<String> keys) {
+        int at = metaPrefix().length();
+        return keys.stream()
+                .flatMap(key -> MetaName.parse(key.substring(at)).stream())
+                .toList();
+    }
+
+    /** The same for keys with {@link #dataPrefix()}. */
+    public List<DataName> dataNames(List<String> keys) {
+        int at = dataPrefix().length();
+        return keys.stream()
+                .flatMap(key -> DataName.parse(key.substring(at)).stream())
+                .toList();
+    }
+
+    @Override
+    public String toString() {
+        return topicId + "/" + partition;
+    }
+}

@@ -1,0 +1,2 @@
+/** Reads of tiered records, through a cache. */
+package io.tidemark.tiering.read;
