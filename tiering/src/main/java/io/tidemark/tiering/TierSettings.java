@@ -37,7 +37,7 @@ public record TierSettings(
      * @param readAheadBytes how far loads run ahead of a sequential reader
      */
     public record Sizes(int partBytes, int blockBytes, int pageParts, long catchUpBytes, int readAheadBytes) {
-        public static final Sizes DEFAULTS = new Sizes(64 << 20, 1 << 20, 256, 1L << 30, 16 << 20);
+        public static final Sizes DEFAULTS = new Sizes(64 << 20, 1 << 20, 256, 1L << 30, 64 << 20);
     }
 
     /**

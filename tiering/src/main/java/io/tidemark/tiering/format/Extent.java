@@ -43,8 +43,13 @@ public record Extent(DataName name, long endOffset, long sizeBytes, int indexByt
 
     /** The first of these extents that ends above the offset. */
     public static Optional<Extent> holding(List<Extent> extents, long offset) {
-        int index = Offsets.firstEndingAbove(extents, Extent::endOffset, offset);
+        int index = indexAt(extents, offset);
         return index < extents.size() ? Optional.of(extents.get(index)) : Optional.empty();
+    }
+
+    /** Its index; the number of extents if there is none. */
+    public static int indexAt(List<Extent> extents, long offset) {
+        return Offsets.firstEndingAbove(extents, Extent::endOffset, offset);
     }
 
     ExtentEntry toEntry() {

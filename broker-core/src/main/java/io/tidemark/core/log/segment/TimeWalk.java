@@ -1,6 +1,7 @@
 package io.tidemark.core.log.segment;
 
 import io.tidemark.core.io.FileHandle;
+import io.tidemark.core.log.internal.RecordTimes;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
@@ -18,10 +19,12 @@ final class TimeWalk {
 
     private final FileHandle file;
     private final TimeRequest request;
+    private final RecordTimes wanted;
 
     TimeWalk(FileHandle file, TimeRequest request) {
         this.file = file;
         this.request = request;
+        this.wanted = new RecordTimes(request.timestampMs(), request.startOffset(), request.boundOffset());
     }
 
     /** As {@link #run(SegmentIndexes.TimeStart)}; what only the indexes promised is ignored from then on. */
@@ -52,7 +55,7 @@ final class TimeWalk {
                 return TimeRead.AT_BOUND;
             }
             isChecked = isChecked || requireRight(start, scan);
-            LogRecord found = qualifies(header) ? firstIn(scan) : null;
+            LogRecord found = wanted.mayBeIn(header) ? firstIn(scan) : null;
             if (found != null) {
                 requireChecked(isChecked, start);
                 return TimeRead.found(found.offset(), found.timestampMs());
@@ -89,10 +92,6 @@ final class TimeWalk {
         return isReached;
     }
 
-    private boolean qualifies(RecordBatch header) {
-        return header.maxTimestampMs() >= request.timestampMs() && header.lastOffset() >= request.startOffset();
-    }
-
     /** The first record of a batch that qualifies, or null: the one that does may be below the start. */
     private @Nullable LogRecord firstIn(BatchScan scan) throws IOException {
         int position = scan.position();
@@ -107,14 +106,6 @@ final class TimeWalk {
         if (!batch.isCrcValid()) {
             throw new InvalidBatchException("the CRC does not match at position " + position + ": " + batch);
         }
-        for (LogRecord record : batch.records()) {
-            if (record.offset() >= request.boundOffset()) {
-                return null;
-            }
-            if (record.timestampMs() >= request.timestampMs() && record.offset() >= request.startOffset()) {
-                return record;
-            }
-        }
-        return null;
+        return wanted.firstIn(batch);
     }
 }
