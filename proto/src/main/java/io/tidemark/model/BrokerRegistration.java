@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param kafka where Kafka clients connect, at its first such listener; empty if it has none
  * @param maxFormat the highest {@link StorageFormat} that it supports
  * @param kafkaListeners all its Kafka listeners by name, sorted; empty if it names none, or an older controller passed it on
+ * @param hasStore whether it has a store for tiered topics
  */
 public record BrokerRegistration(
         int id,
@@ -36,7 +37,8 @@ public record BrokerRegistration(
         BrokerCapacity capacity,
         Optional<Endpoint> kafka,
         int maxFormat,
-        Map<String, Endpoint> kafkaListeners) {
+        Map<String, Endpoint> kafkaListeners,
+        boolean hasStore) {
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
@@ -46,6 +48,38 @@ public record BrokerRegistration(
     public BrokerRegistration {
         directoryIds = List.copyOf(directoryIds);
         kafkaListeners = Collections.unmodifiableMap(new TreeMap<>(kafkaListeners));
+    }
+
+    /** One without a store. */
+    public BrokerRegistration(
+            int id,
+            long brokerEpoch,
+            long processNonce,
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            String rack,
+            List<String> directoryIds,
+            long continuesEpoch,
+            BrokerCapacity capacity,
+            Optional<Endpoint> kafka,
+            int maxFormat,
+            Map<String, Endpoint> kafkaListeners) {
+        this(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat,
+                kafkaListeners,
+                false);
     }
 
     /** One whose Kafka listener has no name. */
@@ -171,7 +205,8 @@ public record BrokerRegistration(
                 next,
                 kafka,
                 maxFormat,
-                kafkaListeners);
+                kafkaListeners,
+                hasStore);
     }
 
     /** The same registration with other log directories. */
@@ -189,7 +224,8 @@ public record BrokerRegistration(
                 capacity,
                 kafka,
                 maxFormat,
-                kafkaListeners);
+                kafkaListeners,
+                hasStore);
     }
 
     /** The same registration as created under {@code epoch}. */
@@ -207,7 +243,8 @@ public record BrokerRegistration(
                 capacity,
                 kafka,
                 maxFormat,
-                kafkaListeners);
+                kafkaListeners,
+                hasStore);
     }
 
     /** The same registration, holding the logs of the broker epoch {@code epoch}. */
@@ -225,7 +262,8 @@ public record BrokerRegistration(
                 capacity,
                 kafka,
                 maxFormat,
-                kafkaListeners);
+                kafkaListeners,
+                hasStore);
     }
 
     /** The same registration, supporting storage formats up to {@code format}. */
@@ -243,7 +281,8 @@ public record BrokerRegistration(
                 capacity,
                 kafka,
                 format,
-                kafkaListeners);
+                kafkaListeners,
+                hasStore);
     }
 
     /** The same registration with a listener for Kafka clients. */
@@ -261,7 +300,8 @@ public record BrokerRegistration(
                 capacity,
                 Optional.of(endpoint),
                 maxFormat,
-                kafkaListeners);
+                kafkaListeners,
+                hasStore);
     }
 
     /** The same registration with these names and addresses of its Kafka listeners. */
@@ -279,6 +319,26 @@ public record BrokerRegistration(
                 capacity,
                 kafka,
                 maxFormat,
-                named);
+                named,
+                hasStore);
+    }
+
+    /** The same registration, with or without a store for tiered topics. */
+    public BrokerRegistration withStore(boolean present) {
+        return new BrokerRegistration(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat,
+                kafkaListeners,
+                present);
     }
 }

@@ -186,7 +186,7 @@ final class KafkaBrokerKeys {
                 group.share.record.lock.duration.ms group.share.min.record.lock.duration.ms group.share.max.record.lock.duration.ms
                 group.share.partition.max.record.locks""");
         ignored(NO_TIERS, """
-                log.local.retention.bytes log.local.retention.ms remote.fetch.max.wait.ms remote.log.index.file.cache.total.size.bytes
+                remote.fetch.max.wait.ms remote.log.index.file.cache.total.size.bytes
                 remote.log.manager.copier.thread.pool.size remote.log.manager.expiration.thread.pool.size
                 remote.log.manager.thread.pool.size remote.log.manager.copy.max.bytes.per.second remote.log.manager.copy.quota.window.num
                 remote.log.manager.copy.quota.window.size.seconds remote.log.manager.fetch.max.bytes.per.second

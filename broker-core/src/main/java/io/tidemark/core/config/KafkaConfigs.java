@@ -64,7 +64,7 @@ public final class KafkaConfigs {
 
     /**
      * {@link #nearest} for a request through Kafka's protocol: every other value that Kafka accepts also becomes the nearest safe one, which
-     * may take other keys. Only {@code remote.storage.enable=true} has none.
+     * may take other keys.
      */
     public static SortedMap<String, String> fromKafka(Map<String, String> overrides) {
         return KafkaTopicValues.substitute(nearest(overrides));
@@ -93,11 +93,15 @@ public final class KafkaConfigs {
         return kafkaAccepts ? Long.toString(Math.max(range.min(), Math.min(value, range.max()))) : text;
     }
 
-    /** Every topic key by name: the entries of {@link LiveConfig#ofTopic}, and the defaults of the keys that only Kafka has. */
+    /** Every topic key by name: the entries of {@link LiveConfig#ofTopic}, and the defaults of the keys that only a topic has. */
     public static List<ConfigEntry> ofTopic(List<ConfigEntry> entries) {
         SortedMap<String, ConfigEntry> all = new TreeMap<>();
-        KafkaTopicKeys.ALL.forEach(key -> all.put(key.name(), LiveConfig.entry(key, Source.TOPIC, Map.of())));
+        TopicKeys.withoutBrokerKey().forEach(key -> all.put(key.name(), LiveConfig.entry(key, Source.TOPIC, Map.of())));
         entries.forEach(entry -> all.put(entry.key(), entry));
+        // Tools copy what they are shown to clusters of Kafka, which refuse this key.
+        all.computeIfPresent(
+                TopicKeys.UPLOAD_INTERVAL.topic().name(),
+                (key, entry) -> entry.source() == Source.TOPIC ? entry : null);
         return List.copyOf(all.values());
     }
 
@@ -130,7 +134,7 @@ public final class KafkaConfigs {
         if (name.endsWith("cleanup.policy") || form.contains("list")) {
             return Type.LIST;
         }
-        if (form.equals("true or false") || form.equals("false")) {
+        if (form.equals("true or false")) {
             return Type.BOOLEAN;
         }
         if (form.startsWith("integer") || form.startsWith("milliseconds")) {

@@ -13,7 +13,7 @@ final class KafkaTopicKeys {
                     + " does not set them.");
 
     private static final String NOT_RECOMPRESSED = "batches are stored as the producer compressed them";
-    private static final String NO_TIERS = "there is no tiered storage";
+    private static final String UPLOADED_BY_INTERVAL = "remote.upload.interval.ms decides when records are uploaded";
     private static final Pattern REPLICA = Pattern.compile(" *([0-9]+:[0-9]+)? *");
 
     static final List<ConfigKey<?>> ALL = List.of(
@@ -33,15 +33,10 @@ final class KafkaTopicKeys {
                     ConfigKey.integer("max.decompressed.message.bytes", 1, Integer.MAX_VALUE),
                     Integer.toString(Integer.MAX_VALUE),
                     "the broker's own limits on decompression apply"),
-            ignored(ConfigKey.longInteger("local.retention.ms", -2, Long.MAX_VALUE), "-2", NO_TIERS),
-            ignored(ConfigKey.longInteger("local.retention.bytes", -2, Long.MAX_VALUE), "-2", NO_TIERS),
-            ignored(ConfigKey.longInteger("remote.copy.lag.ms", -1, Long.MAX_VALUE), "0", NO_TIERS),
-            ignored(ConfigKey.longInteger("remote.copy.lag.bytes", -1, Long.MAX_VALUE), "-1", NO_TIERS),
+            ignored(ConfigKey.longInteger("remote.copy.lag.ms", -1, Long.MAX_VALUE), "0", UPLOADED_BY_INTERVAL),
+            ignored(ConfigKey.longInteger("remote.copy.lag.bytes", -1, Long.MAX_VALUE), "-1", UPLOADED_BY_INTERVAL),
             throttledReplicas("leader.replication.throttled.replicas"),
             throttledReplicas("follower.replication.throttled.replicas"),
-            onlyFalse("remote.storage.enable", NO_TIERS),
-            ignored(ConfigKey.bool("remote.log.copy.disable"), "false", NO_TIERS),
-            ignored(ConfigKey.bool("remote.log.delete.on.disable"), "false", NO_TIERS),
             ignored(ConfigKey.bool("errors.deadletterqueue.group.enable"), "false", "there are no share groups"));
 
     private enum Compression {
@@ -57,16 +52,6 @@ final class KafkaTopicKeys {
 
     private static ConfigKey<?> ignored(ConfigKey<?> key, String defaultText, String reason) {
         return key.withDefault(defaultText).doc("Stored and shown, without effect: " + reason + ".");
-    }
-
-    private static ConfigKey<?> onlyFalse(String name, String reason) {
-        ConfigKey<Boolean> key = ConfigKey.of(name, "false", text -> {
-            if (!text.equals("false")) {
-                throw new IllegalArgumentException("expected false, because " + reason);
-            }
-            return false;
-        });
-        return key.withDefault("false").doc("Only false is accepted: " + reason + ".");
     }
 
     private static ConfigKey<?> throttledReplicas(String name) {

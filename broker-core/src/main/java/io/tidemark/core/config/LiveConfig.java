@@ -142,7 +142,7 @@ public final class LiveConfig {
         return settings;
     }
 
-    /** The keys of a topic with these overrides, by name, on a broker with these entries; those that only Kafka has if they are set. */
+    /** The keys of a topic with these overrides, by name, on a broker with these entries; those without a broker default if they are set. */
     public static List<ConfigEntry> ofTopic(Map<String, String> overrides, List<ConfigEntry> broker) {
         SortedMap<String, ConfigEntry> entries = new TreeMap<>();
         for (ConfigEntry inherited : broker) {
@@ -152,7 +152,7 @@ public final class LiveConfig {
                 entries.put(key, new ConfigEntry(key, Source.TOPIC, values, inherited.doc()));
             });
         }
-        for (ConfigKey<?> key : KafkaTopicKeys.ALL) {
+        for (ConfigKey<?> key : TopicKeys.withoutBrokerKey()) {
             String value = overrides.get(key.name());
             if (value != null) {
                 entries.put(key.name(), entry(key, Source.TOPIC, Map.of(Source.TOPIC, value.trim())));

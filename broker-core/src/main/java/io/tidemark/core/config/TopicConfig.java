@@ -10,7 +10,8 @@ import java.util.Optional;
  * What a topic sets for itself over the defaults of its brokers; the keys are Kafka's. Immutable.
  */
 public final class TopicConfig {
-    private static final ConfigDef ALL = new ConfigDef(TopicKeys.topicKeys()).withHidden(KafkaTopicKeys.ALL);
+    private static final ConfigDef ALL =
+            new ConfigDef(TopicKeys.topicKeys()).with(TopicKeys.TOPIC_ONLY).withHidden(KafkaTopicKeys.ALL);
 
     private final Config config;
 
@@ -70,7 +71,13 @@ public final class TopicConfig {
                         file.value(BrokerKeys.LOG_FLUSH_MODE),
                         file.value(TopicKeys.FLUSH_MESSAGES.broker()),
                         file.value(TopicKeys.FLUSH_INTERVAL.broker())),
-                file.value(BrokerKeys.PRODUCER_ID_EXPIRATION));
+                file.value(BrokerKeys.PRODUCER_ID_EXPIRATION),
+                new TieringConfig(
+                        false,
+                        file.value(TopicKeys.LOCAL_RETENTION_MS.broker()),
+                        file.value(TopicKeys.LOCAL_RETENTION_BYTES.broker()),
+                        false,
+                        file.value(TopicKeys.UPLOAD_INTERVAL.broker())));
     }
 
     /** What its logs run with on a broker with these defaults. */
@@ -90,7 +97,23 @@ public final class TopicConfig {
                         defaults.flush().mode(),
                         given(TopicKeys.FLUSH_MESSAGES).orElse(defaults.flush().messages()),
                         given(TopicKeys.FLUSH_INTERVAL).orElse(defaults.flush().interval())),
-                defaults.producerIdExpiration());
+                defaults.producerIdExpiration(),
+                tiering(defaults.tiering()));
+    }
+
+    private TieringConfig tiering(TieringConfig defaults) {
+        return new TieringConfig(
+                config.given(TopicKeys.TIERED).orElse(defaults.enabled()),
+                given(TopicKeys.LOCAL_RETENTION_MS).orElse(defaults.localMaxAgeMs()),
+                given(TopicKeys.LOCAL_RETENTION_BYTES).orElse(defaults.localMaxBytes()),
+                config.given(TopicKeys.COPY_DISABLED).orElse(defaults.copyDisabled()),
+                given(TopicKeys.UPLOAD_INTERVAL).orElse(defaults.uploadInterval()));
+    }
+
+    /** A tiered topic never inherits compaction: the controller checks its own file, and another broker's may differ. */
+    private CleanupPolicy policy(CleanupPolicy inherited) {
+        boolean tiered = config.given(TopicKeys.TIERED).orElse(false);
+        return given(TopicKeys.CLEANUP_POLICY).orElse(tiered ? CleanupPolicy.DELETE : inherited);
     }
 
     private SegmentConfig segments(SegmentConfig defaults) {
@@ -121,7 +144,7 @@ public final class TopicConfig {
             maxLag = minLag;
         }
         return new CompactionConfig(
-                given(TopicKeys.CLEANUP_POLICY).orElse(defaults.policy()),
+                policy(defaults.policy()),
                 given(TopicKeys.MIN_DIRTY_RATIO).orElse(defaults.minDirtyRatio()),
                 minLag,
                 maxLag,

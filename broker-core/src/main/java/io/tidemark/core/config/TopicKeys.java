@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The table of settings that a topic can override: the topic's key, and the broker's key that is its default. */
 final class TopicKeys {
@@ -57,6 +58,20 @@ final class TopicKeys {
             ConfigKey.integer("log.index.interval.bytes", 0, Integer.MAX_VALUE)
                     .withDefault("4096")
                     .doc("Log bytes between two entries of an index."));
+    static final Setting<Long> LOCAL_RETENTION_BYTES = add(
+            TieringKeys.LOCAL_BYTES,
+            Source.BROKER,
+            ConfigKey.longInteger("log.local.retention.bytes", TieringConfig.AS_RETENTION, Long.MAX_VALUE)
+                    .withDefault("-2")
+                    .doc(
+                            "Size of a tiered partition's local log above which uploaded segments are evicted; -1 for no limit, -2 for retention.bytes."));
+    static final Setting<Long> LOCAL_RETENTION_MS = add(
+            TieringKeys.LOCAL_MS,
+            Source.BROKER,
+            ConfigKey.longInteger("log.local.retention.ms", TieringConfig.AS_RETENTION, Long.MAX_VALUE)
+                    .withDefault("-2")
+                    .doc(
+                            "Age in milliseconds after which a tiered partition's uploaded segments are evicted; -1 for no limit, -2 for retention.ms."));
     static final Setting<Duration> MAX_COMPACTION_LAG = add(
             "max.compaction.lag.ms",
             Source.BROKER,
@@ -108,6 +123,13 @@ final class TopicKeys {
                     .withDefault("1")
                     .doc(
                             "Replicas that must have a record before an acks=all produce succeeds; a topic can override it."));
+    static final Setting<Duration> UPLOAD_INTERVAL = add(
+            "remote.upload.interval.ms",
+            Source.BROKER,
+            ConfigKey.millis("remote.upload.interval.ms", 1)
+                    .withDefault("600000")
+                    .doc(
+                            "Longest time that a tiered partition's committed records wait for their upload; a topic can override it."));
     static final Setting<Long> RETENTION_BYTES = add(
             "retention.bytes",
             Source.BROKER,
@@ -147,6 +169,19 @@ final class TopicKeys {
                     .doc(
                             "Whether a replica that may lack acknowledged records can become leader; a topic can override it."));
 
+    static final ConfigKey<Boolean> TIERED = ConfigKey.bool(TieringKeys.ENABLE)
+            .withDefault("false")
+            .doc("Whether the topic's records are uploaded to the brokers' bucket; false by default.");
+    static final ConfigKey<Boolean> COPY_DISABLED = ConfigKey.bool(TieringKeys.COPY_DISABLE)
+            .withDefault("false")
+            .doc("Whether a tiered topic stops uploads and eviction, and keeps its tier readable; false by default.");
+    private static final ConfigKey<Boolean> DELETE_ON_DISABLE = ConfigKey.bool(TieringKeys.DELETE_ON_DISABLE)
+            .withDefault("false")
+            .doc("Whether tiering may be disabled, which deletes the topic's records in the bucket; false by default.");
+
+    /** The documented keys that only a topic has. */
+    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE);
+
     /**
      * One row of the table.
      *
@@ -158,6 +193,11 @@ final class TopicKeys {
 
     static List<ConfigKey<?>> topicKeys() {
         return BY_TOPIC_KEY.values().stream().<ConfigKey<?>>map(Setting::topic).toList();
+    }
+
+    /** All topic keys that no broker's key gives a default. */
+    static List<ConfigKey<?>> withoutBrokerKey() {
+        return Stream.concat(TOPIC_ONLY.stream(), KafkaTopicKeys.ALL.stream()).toList();
     }
 
     static List<ConfigKey<?>> brokerKeys() {

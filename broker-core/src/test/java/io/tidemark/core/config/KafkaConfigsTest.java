@@ -84,6 +84,14 @@ class KafkaConfigsTest {
     }
 
     @Test
+    void shouldShowAKeyThatKafkaLacksOnlyOnceItIsSet() {
+        String key = "remote.upload.interval.ms";
+
+        assertThat(describe(Map.of())).extracting(ConfigEntry::key).doesNotContain(key);
+        assertThat(describe(Map.of(key, "100"))).extracting(ConfigEntry::key).contains(key);
+    }
+
+    @Test
     void shouldDescribeEveryKeyWithKafkasTypeAndADefaultThatCanBeSetAgain() {
         SortedMap<String, String> types = new TreeMap<>();
         SortedMap<String, String> defaults = new TreeMap<>();
@@ -118,7 +126,7 @@ class KafkaConfigsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "remote.storage.enable, true, no tiered storage",
+        "remote.storage.enable, yes, true or false",
         "compression.type, brotli, producer or uncompressed",
         "leader.replication.throttled.replicas, 1-2, PARTITION:BROKER",
         "flush.ms, -1, at least 1",

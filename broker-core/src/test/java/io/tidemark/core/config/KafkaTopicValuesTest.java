@@ -50,7 +50,8 @@ final class KafkaTopicValuesTest {
             remote.copy.lag.ms -1 LONG
             remote.log.copy.disable false true
             remote.log.delete.on.disable false true
-            remote.storage.enable false
+            remote.storage.enable false true
+            remote.upload.interval.ms 1 2147483647
             retention.bytes -9223372036854775808->-1 0 LONG
             retention.ms -1 0 LONG
             segment.bytes 14->1024 1024 INT
@@ -85,6 +86,7 @@ final class KafkaTopicValuesTest {
         List<String> keys = Stream.concat(
                         TopicConfig.definition().keys().stream().map(ConfigKey::name),
                         KafkaConfigs.ofTopic(List.of()).stream().map(ConfigEntry::key))
+                .distinct()
                 .toList();
 
         assertThat(EXTREMES.lines().map(line -> line.split(" ", -1)[0])).containsExactlyInAnyOrderElementsOf(keys);
@@ -115,10 +117,9 @@ final class KafkaTopicValuesTest {
         assertThat(KafkaConfigs.fromKafka(key, fits + "x")).isEqualTo(fits + "x");
     }
 
-    /** Kafka refuses these too; the first unless it has tiered storage. */
+    /** Kafka refuses these too. */
     @ParameterizedTest
     @CsvSource({
-        "remote.storage.enable, true",
         "max.message.bytes, -1",
         "max.message.bytes, 2147483648",
         "min.insync.replicas, 0",

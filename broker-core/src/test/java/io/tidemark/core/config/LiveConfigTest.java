@@ -13,10 +13,14 @@ import org.junit.jupiter.api.Test;
 final class LiveConfigTest {
     @Test
     void shouldKnowTheBrokersKeyBehindEachKeyOfATopic() {
-        assertThat(TopicConfig.definition().keys()).allSatisfy(key -> {
-            String documented = key.doc().replaceAll("As (\\S+) of the broker.*", "$1");
-            assertThat(LiveConfig.asTopicOverrides(Map.of(documented, "1"))).containsOnlyKeys(key.name());
-        });
+        assertThat(TopicConfig.definition().keys())
+                .filteredOn(key -> !TopicKeys.TOPIC_ONLY.contains(key))
+                .isNotEmpty()
+                .allSatisfy(key -> {
+                    String documented = key.doc().replaceAll("As (\\S+) of the broker.*", "$1");
+                    assertThat(LiveConfig.asTopicOverrides(Map.of(documented, "1")))
+                            .containsOnlyKeys(key.name());
+                });
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tidemark.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,20 @@ final class TopicConfigTest {
                         .with(MessageConfig.DEFAULTS.withMaxBytes(777))
                         .with(new RetentionConfig(RetentionConfig.UNLIMITED, 1_000_000, Duration.ZERO))
                         .with(CompactionConfig.DEFAULTS.withPolicy(CleanupPolicy.COMPACT_AND_DELETE)));
+    }
+
+    @Test
+    void shouldTakeTieringFromTheTopicAndItsLimitsFromEveryLayer() {
+        Map<String, String> cluster = LiveConfig.asTopicOverrides(Map.of(
+                "log.local.retention.bytes", "7", "remote.upload.interval.ms", "50", "log.cleanup.policy", "compact"));
+        Map<String, String> topic =
+                Map.of("remote.storage.enable", "true", "local.retention.ms", "0", "remote.log.copy.disable", "true");
+
+        LogConfig log = StoredSettings.log(LogConfig.DEFAULTS, List.of(cluster, topic));
+
+        assertThat(log.tiering()).isEqualTo(new TieringConfig(true, 0, 7, true, Duration.ofMillis(50)));
+        assertThat(log.compaction().policy()).isEqualTo(CleanupPolicy.DELETE);
+        assertThat(LiveConfig.keyRefusal(-1, "remote.storage.enable")).isPresent();
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
@@ -26,7 +27,8 @@ import java.util.stream.IntStream;
 
 /**
  * Creates a topic that ZooKeeper does not know, or the partitions that a known one lacks, from the stray replicas that brokers
- * have listed. Replicas are where the copies are, the longest log leads, and the logs that equal it are in sync.
+ * have listed. Replicas are where the copies are, the longest log leads, and the logs that equal it are in sync. The leader
+ * of a tiered partition is in sync alone, since it may have to continue from the end of the tier.
  */
 final class Adoption {
     /** Clients, and brokers that are down, may know of later leader epochs than the listed copies do. None may be used twice. */
@@ -153,18 +155,20 @@ final class Adoption {
                 .filter(broker -> copies.end(adopted.partition(), broker).equals(longest))
                 .map(draft.view()::entry)
                 .toList();
-        return new PartitionState(
+        TierState tier = TierChange.ofNewPartition(draft, topic, adopted.leaderEpoch());
+        return TierChange.afterLoss(new PartitionState(
                 topic.id(),
                 new TopicPartition(topic.name(), adopted.partition()),
                 replicas.get(0),
                 adopted.leaderEpoch(),
                 FIRST_PARTITION_EPOCH,
                 replicas,
-                isr,
+                tier.isTiered() ? isr.subList(0, 1) : isr,
                 List.of(),
                 rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                 draft.controllerEpoch(),
-                Movement.NONE);
+                Movement.NONE,
+                tier));
     }
 
     /** A list counts only under the registration that made it: a broker that has restarted since may have lost records. */
@@ -205,10 +209,16 @@ final class Adoption {
 
     private static Optional<Answer.Refused> idRefusal(ClusterDraft draft, String name, TopicId id) {
         if (draft.pendingDeletions().containsKey(id)
+                || (draft.purges().containsKey(id) && withId(draft, id).isEmpty())
                 || draft.deletions.now().values().stream()
                         .anyMatch(each -> each.topic().id().equals(id))) {
             return refused(ErrorCode.POLICY_VIOLATION, "the topic with id " + id + " was deleted");
         }
+        return identityRefusal(draft, name, id);
+    }
+
+    /** Against a name that another id has, or an id that another name has. */
+    static Optional<Answer.Refused> identityRefusal(ClusterDraft draft, String name, TopicId id) {
         Topic namesake = draft.topics().get(name);
         if (namesake != null && !namesake.id().equals(id)) {
             return refused(

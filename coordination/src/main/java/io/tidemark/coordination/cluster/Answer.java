@@ -70,6 +70,18 @@ public sealed interface Answer {
     /** The topic has all partitions of which brokers hold copies. */
     record TopicAdopted(AdoptedTopic topic) implements Answer {}
 
+    /**
+     * The topic exists and is tiered, or would be.
+     *
+     * @param changed false if it was attached to its tier already
+     * @param configs all its overrides
+     */
+    record TierRestored(boolean changed, int generation, SortedMap<String, String> configs) implements Answer {
+        public TierRestored {
+            configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
+        }
+    }
+
     /** @param partitions their numbers; none if the cluster does not know the topic */
     record AssignedPartitions(List<Integer> partitions) implements Answer {
         public AssignedPartitions {

@@ -231,6 +231,7 @@ final class BrokerChange {
     private void begin(ClusterDraft draft) {
         draft.enter(Phase.RUNNING);
         rules.applyMinIsr(draft);
+        draft.topics().keySet().forEach(name -> TierChange.follow(draft, name));
         SortedSet<Integer> restarted = Incarnations.takeAccount(draft);
         TopicDeletion.resume(draft);
         reconciler.settle(draft, restarted);

@@ -30,9 +30,11 @@ final class BrokerMaintenance {
     private static final Duration DRAIN_DELAY = Duration.ofMillis(50);
 
     private final TopicRules rules;
+    private final TierRules tierRules;
     private final PartitionReconciler reconciler;
 
-    BrokerMaintenance(TopicRules rules, PartitionReconciler reconciler) {
+    BrokerMaintenance(TopicRules rules, TierRules tierRules, PartitionReconciler reconciler) {
+        this.tierRules = tierRules;
         this.rules = rules;
         this.reconciler = reconciler;
     }
@@ -123,9 +125,13 @@ final class BrokerMaintenance {
 
     private Answer configure(ClusterDraft draft, ClusterEvent.BrokerConfigsRequested request) {
         Answer answer = ConfigOverrides.after(draft, request.change());
-        if (answer instanceof Answer.BrokerConfigs accepted && request.effect() == ClusterEvent.Effect.APPLIED) {
+        if (answer instanceof Answer.BrokerConfigs accepted) {
             BrokerPolicy next = draft.policy().withConfigs(request.change().brokerId(), accepted.configs());
-            if (!next.equals(draft.policy())) {
+            Optional<Answer.Refused> refusal = tierRules.ofDefaults(draft, next);
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
+            if (request.effect() == ClusterEvent.Effect.APPLIED && !next.equals(draft.policy())) {
                 MoveRequests.followThrottle(draft, next);
                 draft.putPolicy(next);
                 rules.applyMinIsr(draft);

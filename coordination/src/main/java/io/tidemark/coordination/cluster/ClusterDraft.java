@@ -11,6 +11,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.PersistentSortedMap;
@@ -37,9 +38,11 @@ final class ClusterDraft {
     final CopyOnWrite<TopicPartition, RecoveryRound> recoveries;
     private final ClusterState base;
     private final SafetyRules rules;
+    private final long wallMs;
     private final PartitionChange changes;
     private TopicTable topics;
     private PersistentSortedMap<TopicId, PendingDeletion> pendingDeletions;
+    private PersistentSortedMap<TopicId, TierPurge> purges;
     private NextProducerIds producerIds;
     private Phase phase;
     private VersionedPolicy stored;
@@ -66,7 +69,13 @@ final class ClusterDraft {
         this(base, SafetyRules.ALL);
     }
 
+    /** For a decision that does not depend on the time. */
     ClusterDraft(ClusterState base, SafetyRules rules) {
+        this(base, rules, 0);
+    }
+
+    ClusterDraft(ClusterState base, SafetyRules rules, long wallMs) {
+        this.wallMs = wallMs;
         this.base = base;
         this.rules = rules;
         this.changes = new PartitionChange(rules);
@@ -78,6 +87,7 @@ final class ClusterDraft {
         topics = base.topicTable();
         deletions = new CopyOnWrite<>(base.deletions());
         pendingDeletions = PersistentSortedMap.copyOf(base.pendingDeletions());
+        purges = PersistentSortedMap.copyOf(base.purges());
         reassignments = new CopyOnWrite<>(base.reassignments());
         recoveries = new CopyOnWrite<>(base.recoveries());
         producerIds = base.producerIds();
@@ -95,6 +105,11 @@ final class ClusterDraft {
     /** The ways to change a partition, under these rules. */
     PartitionChange changes() {
         return changes;
+    }
+
+    /** As in {@link ClusterMachine#decide(ClusterState, ClusterEvent, long)}. */
+    long wallMs() {
+        return wallMs;
     }
 
     int controllerEpoch() {
@@ -249,6 +264,20 @@ final class ClusterDraft {
         writesBefore.add(new StateWrite.RemovePendingDeletion(done));
     }
 
+    SortedMap<TopicId, TierPurge> purges() {
+        return purges;
+    }
+
+    void createPurge(TierPurge purge) {
+        purges = purges.with(purge.topicId(), purge);
+        writesBefore.add(new StateWrite.CreatePurge(purge));
+    }
+
+    void removePurge(TierPurge done) {
+        purges = purges.without(done.topicId());
+        writesBefore.add(new StateWrite.RemovePurge(done));
+    }
+
     /** Gives the topic these overrides, and tells brokers, who hear of a topic with each of its partitions. */
     void putConfigs(Topic topic, SortedMap<String, String> configs) {
         topics = topics.with(topic.withConfigs(configs));
@@ -355,7 +384,7 @@ final class ClusterDraft {
                         departures.now(),
                         impairments.now(),
                         stored),
-                new Catalog(topics, deletions.now(), pendingDeletions, reassignments.now(), producerIds),
+                new Catalog(topics, deletions.now(), pendingDeletions, purges, reassignments.now(), producerIds),
                 new Progress(phase, nextRound, recoveries.now()),
                 format);
         return new Decision(next, writes, all, notices);

@@ -9,6 +9,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
@@ -234,6 +235,12 @@ public sealed interface ClusterEvent {
             lists = List.copyOf(lists);
         }
     }
+
+    /** Brings a topic back from its objects in the bucket. Answered by {@link Answer.TierRestored}. */
+    record TierRestoreRequested(long token, TierRestore wanted, Effect effect) implements Request {}
+
+    /** Every partition of a pending purge is purged, or fenced by a higher generation. Answered by {@link Answer.Done}. */
+    record TierPurged(long token, TierPurge purge) implements Request {}
 
     /** Which partitions of a topic are assigned to a broker. Answered by {@link Answer.AssignedPartitions}. */
     record AssignmentAsked(long token, int brokerId, TopicId topicId) implements Request {}

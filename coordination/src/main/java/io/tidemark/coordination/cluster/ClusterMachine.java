@@ -18,6 +18,7 @@ import io.tidemark.model.SafetyRules;
  *   <li>corrupt replicas that must be copied again: {@link DamagedReplicas};
  *   <li>operators' requests: {@link TopicChange}, {@link TopicDeletion}, {@link BrokerMaintenance},
  *       {@link PreferredLeaders};
+ *   <li>tiered storage: {@link TierRules}, {@link TierChange}, {@link TierPurges}, {@link TierRestoration};
  *   <li>reassignments: {@link ReassignmentRequests}, {@link ReassignmentProgress}.
  * </ul>
  */
@@ -28,17 +29,21 @@ public final class ClusterMachine {
     private final RecoveryElection recovery;
     private final TopicChange topics;
     private final Adoption adoption;
+    private final TierRestoration restoration;
     private final ReassignmentProgress reassignments;
 
     public ClusterMachine(ClusterSettings settings) {
         safety = settings.rules();
         TopicRules rules = new TopicRules(settings);
+        TierRules tierRules = new TierRules(settings.log());
         recovery = new RecoveryElection(settings);
         PartitionReconciler reconciler = new PartitionReconciler(rules, recovery);
         brokers = new BrokerChange(settings, rules, reconciler);
-        maintenance = new BrokerMaintenance(rules, reconciler);
+        maintenance = new BrokerMaintenance(rules, tierRules, reconciler);
         topics = new TopicChange(settings, rules, reconciler);
-        adoption = new Adoption(rules, topics, new TopicSize(settings.chrootBytes()));
+        TopicSize size = new TopicSize(settings.chrootBytes());
+        adoption = new Adoption(rules, topics, size);
+        restoration = new TierRestoration(rules, tierRules, topics, size, reconciler);
         reassignments = new ReassignmentProgress(rules);
     }
 
@@ -47,9 +52,18 @@ public final class ClusterMachine {
         return safety;
     }
 
-    /** Decides what {@code event} leads to. Bad input gets an error response; an exception is a bug. */
+    /** Decides without a clock: generations of tiers have no floor. */
     public Decision decide(ClusterState state, ClusterEvent event) {
-        ClusterDraft draft = new ClusterDraft(state, safety);
+        return decide(state, event, 0);
+    }
+
+    /**
+     * Decides what {@code event} leads to. Bad input gets an error response; an exception is a bug.
+     *
+     * @param wallMs the earliest that the time may be: what it raises cannot be lowered again (I26)
+     */
+    public Decision decide(ClusterState state, ClusterEvent event, long wallMs) {
+        ClusterDraft draft = new ClusterDraft(state, safety, wallMs);
         if (event instanceof ClusterEvent.Request request) {
             answer(draft, request);
         } else if (!onBrokerEvent(draft, event) && draft.phase() == Phase.RUNNING) {
@@ -135,6 +149,16 @@ public final class ClusterMachine {
             topics.onConfigs(draft, configs);
         } else if (request instanceof ClusterEvent.LeaderTransferRequested transfer) {
             PreferredLeaders.onTransfer(draft, transfer);
+        } else {
+            answerOnTiers(draft, request);
+        }
+    }
+
+    private void answerOnTiers(ClusterDraft draft, ClusterEvent.Request request) {
+        if (request instanceof ClusterEvent.TierRestoreRequested restore) {
+            draft.reply(request.token(), restoration.answer(draft, restore));
+        } else if (request instanceof ClusterEvent.TierPurged purged) {
+            TierPurges.onPurged(draft, purged);
         } else {
             answerOnReassignments(draft, request);
         }

@@ -4,6 +4,7 @@ import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.PersistentSortedMap;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * All that a controller knows: what ZooKeeper holds with the versions of its nodes, and what is under way in this term.
  * Immutable; may be read by any thread.
  *
- * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions, reassignments and the next producer id; registrations are a copy of the broker
+ * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions, purges, reassignments and the next producer id; registrations are a copy of the broker
  * nodes; questions, departures and recovery rounds are this term's own and end with it.
  */
 public final class ClusterState {
@@ -51,11 +52,13 @@ public final class ClusterState {
             TopicTable topics,
             SortedMap<String, Deletion> deletions,
             SortedMap<TopicId, PendingDeletion> pendingDeletions,
+            SortedMap<TopicId, TierPurge> purges,
             SortedMap<String, Reassignment> reassignments,
             NextProducerIds producerIds) {
         Catalog {
             deletions = frozen(deletions);
             pendingDeletions = PersistentSortedMap.copyOf(pendingDeletions);
+            purges = PersistentSortedMap.copyOf(purges);
             reassignments = frozen(reassignments);
         }
     }
@@ -110,7 +113,13 @@ public final class ClusterState {
                 controllerEpoch,
                 new Brokers(
                         new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
-                new Catalog(TopicTable.of(topics), deletions, new TreeMap<>(), new TreeMap<>(), producerIds),
+                new Catalog(
+                        TopicTable.of(topics),
+                        deletions,
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        producerIds),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
 
@@ -126,7 +135,7 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), pendingDeletions(), byId, producerIds()),
+                new Catalog(topicTable(), deletions(), pendingDeletions(), purges(), byId, producerIds()),
                 progress,
                 format);
     }
@@ -136,7 +145,7 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), pendingDeletions(), reassignments(), ids),
+                new Catalog(topicTable(), deletions(), pendingDeletions(), purges(), reassignments(), ids),
                 progress,
                 format);
     }
@@ -243,7 +252,24 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), byId, reassignments(), producerIds()),
+                new Catalog(topicTable(), deletions(), byId, purges(), reassignments(), producerIds()),
+                progress,
+                format);
+    }
+
+    /** The purges of tiers that are not complete, by topic id. */
+    public SortedMap<TopicId, TierPurge> purges() {
+        return catalog.purges();
+    }
+
+    /** A {@link #loaded} state with the purges that were read. */
+    public ClusterState withPurges(Collection<TierPurge> read) {
+        SortedMap<TopicId, TierPurge> byId = new TreeMap<>();
+        read.forEach(each -> byId.put(each.topicId(), each));
+        return new ClusterState(
+                controllerEpoch,
+                brokers,
+                new Catalog(topicTable(), deletions(), pendingDeletions(), byId, reassignments(), producerIds()),
                 progress,
                 format);
     }

@@ -16,6 +16,7 @@ import java.util.TreeSet;
  * <pre>
  *   leader changes, also to none, or its process does   leader epoch + 1 (I9, I10)
  *   a damaged copy is given up                          leader epoch + 1
+ *   the generation or the loss epoch changes            leader epoch rises
  *   members change                                      leader epoch stays
  *   min ISR changes                                     leader epoch stays
  * </pre>
@@ -40,6 +41,11 @@ final class PartitionChange {
         return changed(old, leader, old.leaderEpoch() + 1, isr, eligible);
     }
 
+    /** Starts a new leader epoch whose only in-sync member may lack committed records, and so records in the tier (R4). */
+    PartitionState leaderAfterLoss(PartitionState old, Member leader) {
+        return TierChange.afterLoss(leader(old, leader.brokerId(), List.of(leader)));
+    }
+
     /** Starts a new leader epoch in which the broker {@code damaged} is neither in sync nor eligible. */
     PartitionState withoutDamaged(PartitionState old, int leader, List<Member> isr, int damaged) {
         return changed(old, leader, old.leaderEpoch() + 1, isr, EligibleSet.afterDamage(old, isr, damaged));
@@ -60,7 +66,8 @@ final class PartitionChange {
                 eligible,
                 minIsr,
                 old.controllerEpoch(),
-                old.movement());
+                old.movement(),
+                old.tier());
     }
 
     /**
@@ -79,7 +86,8 @@ final class PartitionChange {
                 next.eligible(),
                 next.effectiveMinIsr(),
                 controllerEpoch,
-                next.movement());
+                next.movement(),
+                next.tier());
         check(old, stamped);
         return stamped;
     }
@@ -97,7 +105,8 @@ final class PartitionChange {
                 eligible,
                 old.effectiveMinIsr(),
                 old.controllerEpoch(),
-                old.movement());
+                old.movement(),
+                old.tier());
     }
 
     private void check(PartitionState old, PartitionState next) {
@@ -110,6 +119,9 @@ final class PartitionChange {
                 next.leaderEpoch() > old.leaderEpoch()
                         || (next.leaderEpoch() == old.leaderEpoch() && next.leader() == old.leader()),
                 () -> "a leader epoch given twice: " + old + " then " + next);
+        Invariant.check(
+                next.leaderEpoch() > old.leaderEpoch() || next.tier().equals(old.tier()),
+                () -> "a tier state changed within a leader epoch: " + old + " then " + next);
         Invariant.check(
                 next.eligible().stream().noneMatch(member -> inSync.contains(member.brokerId())),
                 () -> "eligible and in sync: " + next);

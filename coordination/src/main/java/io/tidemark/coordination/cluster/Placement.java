@@ -77,7 +77,10 @@ final class Placement {
         if (elected.kind() == LeaderElection.Kind.NOBODY && !partition.hasLeader()) {
             return unmoved(partition, isr);
         }
-        return new Outcome(changes.leader(partition, elected.leader(), elected.isr()), Optional.of(elected.kind()));
+        PartitionState next = elected.kind() == LeaderElection.Kind.UNCLEAN
+                ? changes.leaderAfterLoss(partition, view.entry(elected.leader()))
+                : changes.leader(partition, elected.leader(), elected.isr());
+        return new Outcome(next, Optional.of(elected.kind()));
     }
 
     private Outcome unmoved(PartitionState partition, List<Member> isr) {
@@ -110,7 +113,8 @@ final class Placement {
                 partition.eligible().stream().filter(view::isValid).toList(),
                 partition.effectiveMinIsr(),
                 partition.controllerEpoch(),
-                partition.movement());
+                partition.movement(),
+                partition.tier());
     }
 
     private List<Member> without(PartitionState partition, List<Member> members, Predicate<Member> out) {

@@ -152,7 +152,7 @@ final class RecoveryElection {
 
     private static void elect(ClusterDraft draft, BrokerView view, PartitionState partition, RecoveryRound round) {
         int winner = winner(partition, round);
-        draft.put(draft.changes().leader(partition, winner, List.of(view.entry(winner))));
+        draft.put(draft.changes().leaderAfterLoss(partition, view.entry(winner)));
         draft.notice(
                 round.kind(),
                 partition.partition() + ": broker " + winner + " leads with the longest log of " + round.answers());

@@ -59,7 +59,7 @@ final class RestoreElection {
                 draft,
                 RestoreFence.fenced(
                         above, next, assign(placed, Stream.concat(round.holdNext().stream(), replicas.stream())))));
-        draft.put(draft.changes().leader(placed, winner, List.of(draft.view().entry(winner))));
+        draft.put(draft.changes().leaderAfterLoss(placed, draft.view().entry(winner)));
         draft.notice(
                 round.kind(),
                 partition.partition() + ": after the restore, broker " + winner + " leads replicas " + replicas

@@ -35,7 +35,7 @@ public final class RestoreFence {
     /** Incarnations begin at 1. */
     private static final long NO_INCARNATION = 0;
 
-    private static final int NO_BROKER = -1;
+    static final int NO_BROKER = -1;
     private static final Endpoint NOWHERE = new Endpoint("unknown", 0);
 
     private RestoreFence() {}
@@ -120,7 +120,7 @@ public final class RestoreFence {
         }
     }
 
-    /** A fenced partition on these replicas, with the topic, the epochs and the min ISR of {@code like}. */
+    /** A fenced partition on these replicas, with the topic, the epochs, the min ISR and the tier state of {@code like}. */
     static PartitionState fenced(PartitionState like, TopicPartition name, List<Integer> replicas) {
         return new PartitionState(
                 like.topicId(),
@@ -133,7 +133,8 @@ public final class RestoreFence {
                 List.of(),
                 like.effectiveMinIsr(),
                 like.controllerEpoch(),
-                Movement.NONE);
+                Movement.NONE,
+                like.tier());
     }
 
     /** The partition in a new leader epoch, with neither epoch below {@code floor}. */
@@ -149,6 +150,7 @@ public final class RestoreFence {
                 old.eligible(),
                 old.effectiveMinIsr(),
                 old.controllerEpoch(),
-                old.movement());
+                old.movement(),
+                old.tier());
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TierPurge;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,6 +54,12 @@ public sealed interface StateWrite {
 
     /** Removes the record of a deletion that waits for nobody any more. */
     record RemovePendingDeletion(PendingDeletion deletion) implements StateWrite {}
+
+    /** Records a purge; its node is never rewritten. */
+    record CreatePurge(TierPurge purge) implements StateWrite {}
+
+    /** Removes the record of a purge that is complete. */
+    record RemovePurge(TierPurge purge) implements StateWrite {}
 
     /** Replaces a topic's overrides. */
     record PutTopicConfigs(String topic, SortedMap<String, String> configs, int expectedVersion) implements StateWrite {

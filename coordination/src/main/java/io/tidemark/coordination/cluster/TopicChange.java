@@ -25,12 +25,14 @@ import java.util.TreeSet;
 final class TopicChange {
     private final ClusterSettings settings;
     private final TopicRules rules;
+    private final TierRules tierRules;
     private final TopicSize size;
     private final PartitionReconciler reconciler;
 
     TopicChange(ClusterSettings settings, TopicRules rules, PartitionReconciler reconciler) {
         this.settings = settings;
         this.rules = rules;
+        this.tierRules = new TierRules(settings.log());
         this.size = new TopicSize(settings.chrootBytes());
         this.reconciler = reconciler;
     }
@@ -105,12 +107,9 @@ final class TopicChange {
                     "topic " + topic.name() + " has " + existing.size() + " partitions; it cannot shrink");
             return;
         }
-        if (topic.partitions().values().stream().anyMatch(each -> RestoreFence.isFenced(each.state()))) {
-            // Brokers may hold partitions that were added after the backup; new ones would overwrite them.
-            draft.refuse(
-                    request.token(),
-                    ErrorCode.POLICY_VIOLATION,
-                    "topic " + topic.name() + " has not recovered from a restore of ZooKeeper yet");
+        Optional<Answer.Refused> fenced = growthRefusal(topic);
+        if (fenced.isPresent()) {
+            draft.reply(request.token(), fenced.get());
             return;
         }
         int count = request.total() - existing.size();
@@ -150,12 +149,21 @@ final class TopicChange {
                 .or(() -> refusal(draft, wanted, wanted.partitions(), brokers));
     }
 
+    /** Brokers may hold partitions that were added after the backup of a restored ZooKeeper; new ones would overwrite them. */
+    static Optional<Answer.Refused> growthRefusal(Topic topic) {
+        return topic.partitions().values().stream().anyMatch(each -> RestoreFence.isFenced(each.state()))
+                ? refused(
+                        ErrorCode.POLICY_VIOLATION,
+                        "topic " + topic.name() + " has not recovered from a restore of ZooKeeper yet")
+                : Optional.empty();
+    }
+
     private static boolean endsWith(List<List<Integer>> all, List<List<Integer>> last) {
         return all.subList(Math.max(0, all.size() - last.size()), all.size()).equals(last);
     }
 
     /** Of the brokers that take new replicas. */
-    private static SortedMap<Integer, String> racks(BrokerView view) {
+    static SortedMap<Integer, String> racks(BrokerView view) {
         SortedMap<Integer, String> racks = new TreeMap<>();
         for (BrokerRegistration broker : view.brokers().registrations().values()) {
             if (view.isLive(broker.id()) && !view.isDrained(broker.id())) {
@@ -179,13 +187,16 @@ final class TopicChange {
         }
         SortedMap<String, String> configs = accepted.configs();
         long growth = ClusterUsage.overrideBytes(configs) - ClusterUsage.overrideBytes(topic.configs());
-        Optional<Answer.Refused> excess = new CapacityCheck(draft).of(ClusterLimit.TOPIC_OVERRIDE_BYTES, growth);
-        if (excess.isPresent()) {
-            draft.reply(request.token(), excess.get());
+        Optional<Answer.Refused> refusal = tierRules
+                .ofChange(draft, topic, configs)
+                .or(() -> new CapacityCheck(draft).of(ClusterLimit.TOPIC_OVERRIDE_BYTES, growth));
+        if (refusal.isPresent()) {
+            draft.reply(request.token(), refusal.get());
             return;
         }
         if (request.effect() == Effect.APPLIED && !configs.equals(topic.configs())) {
             draft.putConfigs(topic, configs);
+            TierChange.follow(draft, topic.name());
             if (TopicRules.differForController(topic.configs(), configs)) {
                 Scope scope = new Scope(topic.name());
                 rules.applyMinIsr(draft, scope);
@@ -195,7 +206,7 @@ final class TopicChange {
         draft.reply(request.token(), answer);
     }
 
-    private TopicSpec withDefaults(ClusterDraft draft, TopicSpec spec) {
+    TopicSpec withDefaults(ClusterDraft draft, TopicSpec spec) {
         TopicDefaults defaults = draft.topicDefaults(settings.topicDefaults());
 
         List<List<Integer>> given = spec.assignment();
@@ -251,7 +262,10 @@ final class TopicChange {
                 .flatMap(reason -> refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, reason))
                 .or(() -> TopicRules.refusal(wanted.configs())
                         .or(() -> BatchSizeLimit.refusal(wanted.configs()))
-                        .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)));
+                        .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)))
+                .or(() -> draft.topics().containsKey(wanted.name())
+                        ? Optional.empty()
+                        : tierRules.ofEnabling(draft, wanted.name(), wanted.configs()));
     }
 
     private static Optional<Answer.Refused> refused(ErrorCode error, String message) {
@@ -282,7 +296,8 @@ final class TopicChange {
                 List.of(),
                 rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                 draft.controllerEpoch(),
-                Movement.NONE);
+                Movement.NONE,
+                TierChange.ofNewPartition(draft, topic, 0));
     }
 
     private static void warnOfAlike(ClusterDraft draft, String name) {

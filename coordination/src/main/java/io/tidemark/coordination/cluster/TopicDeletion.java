@@ -16,7 +16,8 @@ import java.util.TreeSet;
 /**
  * Topics that go. The topic node is marked, brokers are told by topic id, and when every reachable broker that had a
  * replica has carried it out the nodes are removed and the request is answered: then the name is free. Holders that are out
- * of reach are recorded in {@link PendingDeletions} before the nodes go, and get the deletion when they return.
+ * of reach are recorded in {@link PendingDeletions} before the nodes go, and get the deletion when they return. A tiered
+ * topic leaves a {@linkplain TierPurges purge}, for which the deletion does not wait.
  */
 final class TopicDeletion {
     private TopicDeletion() {}
@@ -31,14 +32,14 @@ final class TopicDeletion {
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     "topic " + request.topic() + " has another id now: " + named.id());
         } else if (named != null && request.effect() != ClusterEvent.Effect.APPLIED) {
-            Optional<Answer.Refused> refusal = underWay == null ? PendingDeletions.refusal(draft) : Optional.empty();
+            Optional<Answer.Refused> refusal = underWay == null ? refusal(draft, named) : Optional.empty();
             draft.reply(request.token(), refusal.isPresent() ? refusal.get() : new Answer.Done());
         } else if (underWay != null) {
             List<Long> waiting = new ArrayList<>(underWay.waiting());
             waiting.add(request.token());
             draft.deletions.change().put(request.topic(), new Deletion(underWay.topic(), underWay.pending(), waiting));
         } else if (topic != null) {
-            PendingDeletions.refusal(draft)
+            refusal(draft, topic)
                     .ifPresentOrElse(
                             refused -> draft.reply(request.token(), refused),
                             () -> begin(draft, topic, request.token()));
@@ -47,9 +48,14 @@ final class TopicDeletion {
         }
     }
 
+    private static Optional<Answer.Refused> refusal(ClusterDraft draft, Topic topic) {
+        return PendingDeletions.refusal(draft).or(() -> TierPurges.refusal(draft, topic));
+    }
+
     private static void begin(ClusterDraft draft, Topic topic, long token) {
         Topic marked = topic.withTopicVersion(topic.topicVersion() + 1);
         draft.beginDeletion(new Deletion(marked, holders(marked), List.of(token)), topic.topicVersion());
+        TierPurges.record(draft, topic);
         finishWherePossible(draft);
     }
 
@@ -77,6 +83,7 @@ final class TopicDeletion {
     /** After the start of a term: who has yet to carry out the deletions that an earlier controller began. */
     static void resume(ClusterDraft draft) {
         for (Deletion deletion : List.copyOf(draft.deletions.now().values())) {
+            TierPurges.record(draft, deletion.topic());
             replace(draft, deletion, holders(deletion.topic()));
         }
         PendingDeletions.releaseRemoved(draft);

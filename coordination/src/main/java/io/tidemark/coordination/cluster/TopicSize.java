@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.core.config.TieringKeys;
 import io.tidemark.model.StorageFormat;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,6 +19,7 @@ final class TopicSize {
     private static final long MAX_REQUEST_BYTES = 900_000;
     private static final long PARTITION_BYTES = 330;
     private static final long MEMBER_BYTES = 60;
+    private static final long TIER_BYTES = 80;
 
     private final int chrootBytes;
 
@@ -65,7 +67,8 @@ final class TopicSize {
     private long smallPartitions(TopicSpec wanted) {
         long bytes = PARTITION_BYTES
                 + 2L * (chrootBytes + wanted.name().length())
-                + MEMBER_BYTES * wanted.replicationFactor();
+                + MEMBER_BYTES * wanted.replicationFactor()
+                + (TieringKeys.isEnabled(wanted.configs()) ? TIER_BYTES : 0);
         return Math.min(MAX_SMALL_PARTITIONS, MAX_REQUEST_BYTES / bytes);
     }
 }

@@ -21,6 +21,7 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +51,7 @@ final class StateLoader {
     private final List<Incarnation> incarnations = new ArrayList<>();
     private final SortedMap<String, TopicNodes> topics = new TreeMap<>();
     private final List<PendingDeletion> pendingDeletions = new ArrayList<>();
+    private final List<TierPurge> purges = new ArrayList<>();
     private final List<Reassignment> reassignments = new ArrayList<>();
     private final SortedMap<String, String> carried = new TreeMap<>();
     private final UnreadableNodes unreadable = new UnreadableNodes();
@@ -104,7 +106,7 @@ final class StateLoader {
         });
         list(ZkPaths.BROKER_INCARNATIONS, names -> names.forEach(this::incarnation));
         list(ZkPaths.TOPICS, names -> names.forEach(this::topic));
-        list(ZkPaths.DELETIONS, names -> names.forEach(this::pendingDeletion));
+        list(ZkPaths.DELETIONS, names -> names.forEach(this::deletionOrPurge));
         list(ZkPaths.REASSIGNMENTS, names -> names.forEach(this::reassignment));
         read(ZkPaths.PRODUCER_ID_BLOCK, ZkCodec::decodeProducerIdBlock, Missing.ALLOWED, (block, version) -> {
             producerIds = new NextProducerIds(block.nextId(), version);
@@ -228,6 +230,18 @@ final class StateLoader {
                 (path, answer) -> Objects.requireNonNull(readers.get(path)).accept(answer));
     }
 
+    private void deletionOrPurge(String name) {
+        ZkPaths.purgedTopicId(name).ifPresentOrElse(this::purge, () -> pendingDeletion(name));
+    }
+
+    private void purge(String topicId) {
+        read(
+                ZkPaths.purge(topicId),
+                text -> ZkCodec.decodePurge(topicId, text),
+                Missing.IS_A_PROBLEM,
+                (purge, version) -> purges.add(purge));
+    }
+
     private void pendingDeletion(String topicId) {
         read(
                 ZkPaths.deletion(topicId),
@@ -348,6 +362,9 @@ final class StateLoader {
         for (Map.Entry<String, TopicNodes> entry : topics.entrySet()) {
             TopicNodes nodes = entry.getValue();
             ZkContent.Topic content = nodes.content;
+            if (content != null) {
+                unreadable.requirePurge(entry.getKey(), content.id(), nodes.partitions.values());
+            }
             if (content == null || unreadable.hasTopic(entry.getKey())) {
                 continue;
             }
@@ -373,6 +390,7 @@ final class StateLoader {
                         .withPolicy(unreadable.usable(policy))
                         .withFormat(format)
                         .withPendingDeletions(pendingDeletions)
+                        .withPurges(purges)
                         .withReassignments(unreadable.usable(reassignments)),
                 carried,
                 unreadable,

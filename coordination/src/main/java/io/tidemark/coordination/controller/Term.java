@@ -113,7 +113,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         if (over) {
             return;
         }
-        Decision decision = machine.decide(decided, event);
+        Decision decision = machine.decide(decided, event, ports.clock().earliestWallMs());
         Runnable onCommitted = changesLeaders(decision) ? electing.get() : () -> {};
         decided = decision.next();
         Pending entry = new Pending(decision);

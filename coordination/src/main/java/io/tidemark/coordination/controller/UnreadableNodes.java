@@ -5,6 +5,7 @@ import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.Reassignment;
 import io.tidemark.coordination.cluster.VersionedPolicy;
+import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.model.BrokerAction;
@@ -12,7 +13,9 @@ import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +34,7 @@ import java.util.stream.Stream;
  * <pre>
  *   a node of a topic          the topic is not pushed, so brokers keep its logs and do not serve them; its name stays taken
  *   a node of a reassignment   the reassignment stands still, as does one that moves a topic which is left alone
+ *   a purge                    it is not carried out, and the topic cannot be restored; a tiered topic of that id is left alone
  *   a broker's incarnation     the broker counts as not registered
  *   the brokers' overrides     what a cluster default could delete is kept; brokers cannot be configured, drained or removed
  *   the producer id block      no more producer ids are allocated
@@ -66,6 +70,15 @@ final class UnreadableNodes {
                 .filter(name -> !expected.contains(name))
                 .findFirst()
                 .ifPresent(name -> add(path, "unknown node " + path + "/" + name));
+    }
+
+    /** Leaves a tiered topic alone if its purge is unreadable: recording another would fail, and end the term of every controller. */
+    void requirePurge(String topic, TopicId id, Collection<VersionedState> partitions) {
+        String purge = ZkPaths.purge(id.toString());
+        if (problems.containsKey(purge)
+                && partitions.stream().anyMatch(each -> each.state().tier().isTiered())) {
+            add(ZkPaths.TOPICS + "/" + topic, purge + " cannot be read");
+        }
     }
 
     /** The children that this version deletes with a topic, by parent. */
@@ -166,6 +179,13 @@ final class UnreadableNodes {
             return Stream.of(ZkPaths.TOPICS + "/" + partitions.topic());
         } else if (request instanceof ClusterEvent.AdoptionRequested adopted) {
             return Stream.of(ZkPaths.TOPICS + "/" + adopted.adoption().name());
+        } else if (request instanceof ClusterEvent.TierRestoreRequested restore) {
+            String id = restore.wanted().topicId().toString();
+            return Stream.of(
+                    ZkPaths.TOPICS + "/" + restore.wanted().name(),
+                    ZkPaths.deletion(id),
+                    ZkPaths.purge(id),
+                    ZkPaths.PRODUCER_ID_BLOCK);
         } else if (request instanceof ClusterEvent.AssignmentAsked) {
             // The replicas of a topic that is left alone look stray, and must not be removed as such.
             return topics();

@@ -9,6 +9,7 @@ import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
@@ -92,6 +93,14 @@ final class WriteEncoder {
         if (write instanceof StateWrite.RemovePendingDeletion remove) {
             String path = ZkPaths.deletion(remove.deletion().topic().id().toString());
             return List.of(new ZkOp.Delete(path, remove.deletion().version()));
+        }
+        if (write instanceof StateWrite.CreatePurge create) {
+            return List.of(
+                    create(ZkPaths.purge(create.purge().topicId().toString()), ZkCodec.encodePurge(create.purge())));
+        }
+        if (write instanceof StateWrite.RemovePurge remove) {
+            return List.of(
+                    new ZkOp.Delete(ZkPaths.purge(remove.purge().topicId().toString()), ZkSession.ANY_VERSION));
         }
         return encodeReassignment(write);
     }

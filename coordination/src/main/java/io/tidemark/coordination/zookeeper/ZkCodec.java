@@ -14,6 +14,7 @@ import io.tidemark.model.ClusterUpdate.DeletedTopic;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.store.v1.AclsNode;
@@ -25,6 +26,7 @@ import io.tidemark.wire.store.v1.DeletionNode;
 import io.tidemark.wire.store.v1.IncarnationNode;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
+import io.tidemark.wire.store.v1.PurgeNode;
 import io.tidemark.wire.store.v1.ReassignmentChunkNode;
 import io.tidemark.wire.store.v1.ReassignmentNode;
 import io.tidemark.wire.store.v1.StoredOverrides;
@@ -168,6 +170,20 @@ public final class ZkCodec {
                 DeletionNode.newBuilder(),
                 read -> new ZkContent.Deletion(
                         new DeletedTopic(read.getTopic(), TopicId.parse(topicId)), List.copyOf(read.getBrokersList())));
+    }
+
+    /** Text of {@link ZkPaths#purge}. */
+    public static String encodePurge(TierPurge purge) {
+        return ZkJson.print(ZkMessages.purge(purge), NOTHING_CARRIED);
+    }
+
+    /** Content of {@link ZkPaths#purge}. */
+    public static Decoded<TierPurge> decodePurge(String topicId, String text) {
+        return decode(
+                ZkPaths.purge(topicId),
+                text,
+                PurgeNode.newBuilder(),
+                read -> ZkMessages.purge(TopicId.parse(topicId), read.build()));
     }
 
     /** Everything but the topic id, which is the topic node's. */

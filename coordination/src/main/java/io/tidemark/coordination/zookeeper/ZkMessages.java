@@ -14,18 +14,22 @@ import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TierPurge;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.store.v1.BrokerNode;
 import io.tidemark.wire.store.v1.MemberEntry;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
+import io.tidemark.wire.store.v1.PurgeNode;
 import io.tidemark.wire.store.v1.ReassignmentNode;
 import io.tidemark.wire.store.v1.ReplicaList;
 import io.tidemark.wire.store.v1.StoredCapacity;
 import io.tidemark.wire.store.v1.StoredEndpoint;
 import io.tidemark.wire.store.v1.StoredMove;
 import io.tidemark.wire.store.v1.StoredMovement;
+import io.tidemark.wire.store.v1.StoredTier;
 import io.tidemark.wire.store.v1.TopicNode;
 import java.util.Collections;
 import java.util.List;
@@ -85,6 +89,9 @@ final class ZkMessages {
         if (registration.maxFormat() > StorageFormat.FIRST) {
             node.setMaxFormat(registration.maxFormat());
         }
+        if (registration.hasStore()) {
+            node.setHasStore(true);
+        }
         return node.setVersion(VERSION)
                 .setProcessNonce(registration.processNonce())
                 .setClient(endpoint(registration.client()))
@@ -112,7 +119,8 @@ final class ZkMessages {
                 node.hasKafka() ? Optional.of(endpoint(node.getKafka())) : Optional.empty(),
                 StorageFormat.orFirst(node.getMaxFormat()),
                 node.getKafkaListeners().getByNameMap().entrySet().stream()
-                        .collect(Collectors.toMap(Map.Entry::getKey, entry -> endpoint(entry.getValue()))));
+                        .collect(Collectors.toMap(Map.Entry::getKey, entry -> endpoint(entry.getValue()))),
+                node.getHasStore());
     }
 
     private static BrokerCapacity capacity(StoredCapacity stored) {
@@ -170,6 +178,11 @@ final class ZkMessages {
                     .setBytesPerSecond(movement.bytesPerSecond())
                     .addAllDeleting(movement.deleting());
         }
+        if (state.tier().isTiered()) {
+            node.getTierBuilder()
+                    .setGeneration(state.tier().generation())
+                    .setLossEpoch(state.tier().lossEpoch());
+        }
         return node.build();
     }
 
@@ -191,7 +204,31 @@ final class ZkMessages {
                 members(node.getEligibleList()),
                 node.getEffectiveMinIsr(),
                 node.getControllerEpoch(),
-                node.hasMovement() ? movement(node.getMovement(), node.getReplicasList()) : Movement.NONE);
+                node.hasMovement() ? movement(node.getMovement(), node.getReplicasList()) : Movement.NONE,
+                node.hasTier() ? tier(node.getTier()) : TierState.NONE);
+    }
+
+    private static TierState tier(StoredTier stored) {
+        require(stored.getGeneration() > 0, "a generation below 1");
+        return new TierState(stored.getGeneration(), stored.getLossEpoch());
+    }
+
+    static PurgeNode purge(TierPurge purge) {
+        return PurgeNode.newBuilder()
+                .setVersion(VERSION)
+                .setTopic(purge.topic())
+                .setPartitions(purge.partitions())
+                .setGeneration(purge.generation())
+                .setSinceMs(purge.sinceMs())
+                .build();
+    }
+
+    static TierPurge purge(TopicId topicId, PurgeNode node) {
+        require(
+                node.getPartitions() > 0 && node.getPartitions() <= MAX_PARTITIONS,
+                node.getPartitions() + " partitions");
+        require(node.getGeneration() > 0, "a generation below 1");
+        return new TierPurge(topicId, node.getTopic(), node.getPartitions(), node.getGeneration(), node.getSinceMs());
     }
 
     private static Movement movement(StoredMovement stored, List<Integer> replicas) {

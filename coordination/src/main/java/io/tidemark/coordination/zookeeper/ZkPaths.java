@@ -2,6 +2,7 @@ package io.tidemark.coordination.zookeeper;
 
 import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -23,6 +24,7 @@ import java.util.OptionalInt;
  * /config/groups                         overrides of all groups            any broker, by version
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
  * /admin/deletions/&lt;topic id&gt;            who has yet to delete a topic      controller
+ * /admin/deletions/&lt;topic id&gt;.tier       a pending purge of its tier        controller
  * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
  * /admin/reassignments/&lt;id&gt;/&lt;n&gt;          a chunk of its moves               controller
  * /admin/restored                        a restore that awaits its fence    any broker, an operator
@@ -69,6 +71,8 @@ public final class ZkPaths {
             ADMIN,
             DELETIONS,
             REASSIGNMENTS);
+
+    private static final String PURGE_SUFFIX = ".tier";
 
     private ZkPaths() {}
 
@@ -120,6 +124,19 @@ public final class ZkPaths {
     /** The record of a deletion that some broker has not confirmed. */
     public static String deletion(String topicId) {
         return DELETIONS + "/" + segment(topicId);
+    }
+
+    /** The record of a topic whose objects in the bucket are yet to be deleted. */
+    public static String purge(String topicId) {
+        return deletion(topicId) + PURGE_SUFFIX;
+    }
+
+    /** The topic id, if that child of {@link #DELETIONS} is a {@link #purge}. */
+    public static Optional<String> purgedTopicId(String childName) {
+        int length = childName.length() - PURGE_SUFFIX.length();
+        return length > 0 && childName.endsWith(PURGE_SUFFIX)
+                ? Optional.of(childName.substring(0, length))
+                : Optional.empty();
     }
 
     /** A reassignment's header. */

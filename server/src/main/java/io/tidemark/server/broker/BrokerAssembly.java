@@ -180,6 +180,7 @@ public final class BrokerAssembly {
                         storage.continuedEpoch(),
                         new BrokerCapacity(context.environment().budget().maxReplicas(), false))
                 .withMaxFormat(StorageFormat.LATEST)
+                .withStore(context.environment().bucket().isPresent())
                 .withKafkaListeners(advertised.kafkaListeners());
         return advertised.kafka().map(self::withKafka).orElse(self);
     }

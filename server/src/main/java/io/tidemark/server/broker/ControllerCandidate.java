@@ -52,7 +52,7 @@ final class ControllerCandidate implements ControllerLoop.Listener {
                         config.topicDefaults())
                 .withRules(environment.rules())
                 .withChrootBytes(context.zooKeeper().chrootBytes())
-                .withCleanupPolicy(config.log().compaction().policy());
+                .withLog(config.log());
         loop = new ControllerLoop(ports, settings, this);
         broker.controller().bind(loop);
         CapacityMeters.ofCluster(environment.registry(), loop::state);

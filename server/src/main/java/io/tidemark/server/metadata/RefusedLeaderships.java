@@ -87,6 +87,7 @@ public final class RefusedLeaderships {
                 state.eligible(),
                 state.effectiveMinIsr(),
                 state.controllerEpoch(),
-                state.movement());
+                state.movement(),
+                state.tier());
     }
 }

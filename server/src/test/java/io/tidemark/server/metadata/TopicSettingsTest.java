@@ -45,7 +45,7 @@ final class TopicSettingsTest {
 
     @Test
     void shouldSkipAnUnknownKeyAlone() {
-        LogConfig config = pushed("cleanup.policy=compact", "remote.storage.enable=true", "segment.bytes=2048");
+        LogConfig config = pushed("cleanup.policy=compact", "of.a.later.version=true", "segment.bytes=2048");
 
         assertThat(config)
                 .isEqualTo(FILE.withSegmentBytes(2_048).with(FILE.compaction().withPolicy(CleanupPolicy.COMPACT)));

@@ -11,6 +11,7 @@ import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -79,6 +80,11 @@ public final class StateMapper {
                     .setBytesPerSecond(movement.bytesPerSecond())
                     .addAllDeleting(movement.deleting());
         }
+        if (state.tier().isTiered()) {
+            wire.getTierBuilder()
+                    .setGeneration(state.tier().generation())
+                    .setLossEpoch(state.tier().lossEpoch());
+        }
         return wire.build();
     }
 
@@ -94,7 +100,11 @@ public final class StateMapper {
                 members(wire.getEligibleList()),
                 wire.getEffectiveMinIsr(),
                 wire.getControllerEpoch(),
-                wire.hasMovement() ? fromWire(wire.getMovement()) : Movement.NONE);
+                wire.hasMovement() ? fromWire(wire.getMovement()) : Movement.NONE,
+                wire.hasTier()
+                        ? new TierState(
+                                wire.getTier().getGeneration(), wire.getTier().getLossEpoch())
+                        : TierState.NONE);
     }
 
     private static Movement fromWire(io.tidemark.wire.internal.v1.Movement wire) {
@@ -159,6 +169,7 @@ public final class StateMapper {
                 .addAllDirectoryIds(broker.directoryIds())
                 .setContinuesEpoch(broker.continuesEpoch())
                 .setMaxFormat(broker.maxFormat())
+                .setHasStore(broker.hasStore())
                 .putAllKafkaListeners(ListenersMapper.toWire(broker.kafkaListeners()))
                 .build();
     }
@@ -177,7 +188,8 @@ public final class StateMapper {
                 CapacityMapper.fromWire(wire.getCapacity()),
                 wire.hasKafka() ? Optional.of(fromWire(wire.getKafka())) : Optional.empty(),
                 StorageFormat.orFirst(wire.getMaxFormat()),
-                ListenersMapper.fromWire(wire.getKafkaListenersMap()));
+                ListenersMapper.fromWire(wire.getKafkaListenersMap()),
+                wire.getHasStore());
     }
 
     private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {
