@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.internal.LogTiering;
 import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -33,7 +34,10 @@ public interface Log {
     /** The end of the appended, readable records, as one consistent snapshot (KAFKA-2477). */
     LogEnd end();
 
-    /** The first readable offset. It only rises, unless a truncation empties the log at a lower offset. */
+    /**
+     * The first readable offset. It only rises, unless a truncation empties the log at a lower offset. A tiered partition may have earlier
+     * records in its tier.
+     */
     long startOffset();
 
     /** Number of truncations so far; a reader of bytes above the high watermark compares it before and after. */
@@ -149,6 +153,11 @@ public interface Log {
     /** The log's transactions. The default implementation has none, and refuses transactional appends. */
     default LogTransactions transactions() {
         return NoTransactions.INSTANCE;
+    }
+
+    /** For tiered storage. Not part of the API; the default implementation throws. */
+    default LogTiering tiering() {
+        throw new UnsupportedOperationException("this log cannot be tiered");
     }
 
     /**

@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.RetentionConfig;
 import io.tidemark.core.log.LogRetention.Candidate;
+import io.tidemark.core.log.internal.LogTiering;
 import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.Segments;
@@ -27,6 +28,8 @@ import java.util.function.Predicate;
 final class LogHead {
     private final LogState state;
     private final Parts parts;
+    private volatile long evictionBound;
+    private volatile boolean isEvictionUrgent;
 
     /** What a change of the head involves. */
     record Parts(
@@ -76,6 +79,16 @@ final class LogHead {
         return true;
     }
 
+    /** As {@link LogTiering#evictBelow}. */
+    void evictBelow(long bound) {
+        evictionBound = bound;
+    }
+
+    /** As {@link LogTiering#evictAtOnce}. */
+    void evictAtOnce(boolean isUrgent) {
+        isEvictionUrgent = isUrgent;
+    }
+
     /** As {@link Log#recordStartOffset}. */
     long recordStartOffset() {
         return parts.records.recordStart(state.partition, this::startOfLiveLog);
@@ -107,7 +120,12 @@ final class LogHead {
         long truncations = state.truncations();
         LogView view = state.view();
         LogConfig config = state.config();
-        LogRetention.Decision decision = LogRetention.decide(factsOf(view, config, now), config, now.wallMs());
+        long bound = evictionBound;
+        long limitMs = config.compaction().policy().deletes()
+                ? Eviction.limits(config, bound).maxAgeMs()
+                : RetentionConfig.UNLIMITED;
+        LogRetention.Decision decision =
+                Eviction.decide(factsOf(view, limitMs, now), config, bound, isEvictionUrgent, now.wallMs());
         boolean mayEmpty = decision.takesActive() || view.segments().active().sizeBytes() == 0;
         if (decision.going().isEmpty() || (mayEmpty && !rollIf(view::equals))) {
             return RetentionResult.NOTHING;
@@ -119,9 +137,7 @@ final class LogHead {
         return removeBelow(recordStartOffset(), decision, truncations);
     }
 
-    private LogRetention.Facts factsOf(LogView view, LogConfig config, LogTime now) throws IOException {
-        long limitMs =
-                config.compaction().policy().deletes() ? config.retention().maxAgeMs() : RetentionConfig.UNLIMITED;
+    private LogRetention.Facts factsOf(LogView view, long limitMs, LogTime now) throws IOException {
         List<Candidate> candidates = new ArrayList<>();
         for (Segment segment : view.segments().all()) {
             candidates.add(new Candidate(

@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.log.internal.LogTiering;
 import io.tidemark.core.log.segment.BatchScan;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentRead;
@@ -47,6 +48,11 @@ final class LogTruncator {
         }
     }
 
+    /** Runs under the log's lock. */
+    private interface Step {
+        void run() throws IOException;
+    }
+
     LogTruncator(LogState state, Parts parts) {
         this.state = state;
         this.parts = parts;
@@ -61,7 +67,7 @@ final class LogTruncator {
                 return view.end();
             }
             Cut cut = offset < view.startOffset() ? new Cut(null, 0, offset) : find(view, offset, truncations);
-            Optional<LogEnd> end = cut == null ? Optional.empty() : apply(view, cut);
+            Optional<LogEnd> end = cut == null ? Optional.empty() : apply(view, cut, () -> {});
             if (end.isPresent()) {
                 return end.get();
             }
@@ -69,8 +75,17 @@ final class LogTruncator {
     }
 
     LogEnd truncateFullyAndStartAt(long offset) {
+        return empty(offset, () -> {});
+    }
+
+    /** As {@link LogTiering#restartAt}. */
+    LogEnd restartAt(long offset, int lastEpoch, Optional<ProducerSnapshot> producers) {
+        return empty(offset, () -> continueFrom(new LogEnd(offset, 0, lastEpoch), producers));
+    }
+
+    private LogEnd empty(long offset, Step afterCut) {
         while (true) {
-            Optional<LogEnd> end = apply(state.view(), new Cut(null, 0, offset));
+            Optional<LogEnd> end = apply(state.view(), new Cut(null, 0, offset), afterCut);
             if (end.isPresent()) {
                 return end.get();
             }
@@ -125,7 +140,7 @@ final class LogTruncator {
     }
 
     /** Cuts, unless something was published since {@code view}. */
-    private Optional<LogEnd> apply(LogView view, Cut cut) {
+    private Optional<LogEnd> apply(LogView view, Cut cut, Step afterCut) {
         parts.forcer.capRecoveryPoint(cut.endOffset());
         lowerRecorded(cut.endOffset());
         state.lock();
@@ -140,6 +155,7 @@ final class LogTruncator {
             } else {
                 cutAt(view, segment, cut);
             }
+            afterCut.run();
             parts.forcer.onTruncated(state.view().end());
             if (cut.rest().isPresent()) {
                 appendAgain(cut.rest().get());
@@ -247,6 +263,18 @@ final class LogTruncator {
         state.producers.unstable().publish();
         publishEmpty(Segment.create(state.space, offset, 0), offset);
         state.space.io().forceDirectory(state.space.directory());
+    }
+
+    /** The snapshot is durable before any batch follows: batches that survived it would hide that the producers were lost. */
+    private void continueFrom(LogEnd end, Optional<ProducerSnapshot> producers) throws IOException {
+        producers.ifPresent(state.producers::restore);
+        state.producers.unstable().locate(offset -> end.position());
+        state.producers.unstable().publish();
+        parts.snapshots.write(end.offset(), state.producers.snapshot(end, 0));
+        parts.snapshots.force(end.offset());
+        state.space.io().forceDirectory(state.space.directory());
+        LogView view = state.view();
+        state.publish(new LogView(view.segments(), end, view.startOffset(), view.epochs()));
     }
 
     private void publishEmpty(Segment active, long offset) {

@@ -478,6 +478,17 @@ final class ProducerStates {
         return before - byId.size();
     }
 
+    /** Forgets the producers that {@code later} has expired or evicted, unless their transaction is open here. */
+    void retainKnownTo(ProducerStates later) {
+        List<Long> gone = byId.values().stream()
+                .filter(state -> !state.hasOpenTransaction() && !later.byId.containsKey(state.producerId()))
+                .map(ProducerState::producerId)
+                .toList();
+        gone.stream().filter(later.evicted::contains).forEach(evicted::add);
+        gone.forEach(byId::remove);
+        share.set(byId.size());
+    }
+
     /** Readers see no change until {@link UnstableTransactions#publish()}. */
     void clear() {
         unstable.clear();

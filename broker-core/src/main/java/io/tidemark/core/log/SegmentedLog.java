@@ -1,6 +1,9 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.core.log.LeaderEpochs.EpochStart;
+import io.tidemark.core.log.internal.LogTiering;
 import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.runtime.Invariant;
@@ -33,7 +36,7 @@ final class SegmentedLog implements Log {
     private final EpochWriter epochWriter;
     private final ProducerSnapshots snapshots;
     private final LogCleaning cleaning;
-    private final LogTransactions transactions;
+    private final SegmentedTransactions transactions;
     private final LeaderEpochs epochs = new LiveEpochs();
 
     // Guarded by the log's lock.
@@ -233,6 +236,11 @@ final class SegmentedLog implements Log {
     @Override
     public LogTransactions transactions() {
         return transactions;
+    }
+
+    @Override
+    public LogTiering tiering() {
+        return new SegmentedTiering(state, head, truncator, transactions);
     }
 
     @Override

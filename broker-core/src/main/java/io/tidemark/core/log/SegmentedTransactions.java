@@ -65,6 +65,11 @@ final class SegmentedTransactions implements LogTransactions {
 
     @Override
     public AppendResult abortOpenAt(long firstOffset, long wallMs, int leaderEpoch) {
+        return endOpenAt(firstOffset, false, wallMs, leaderEpoch);
+    }
+
+    /** As {@link #abortOpenAt}, with either outcome. */
+    AppendResult endOpenAt(long firstOffset, boolean commit, long wallMs, int leaderEpoch) {
         Optional<ActiveProducer> owner = locked(() -> ownerOf(firstOffset));
         AppendResult none =
                 new AppendResult.Refused(ErrorCode.INVALID_TXN_STATE, "no open transaction begins at " + firstOffset);
@@ -72,7 +77,7 @@ final class SegmentedTransactions implements LogTransactions {
             return none;
         }
         TxnMarker marker =
-                new TxnMarker(owner.get().producer(), false, owner.get().coordinatorEpoch(), TxnMarker.NO_NUMBER);
+                new TxnMarker(owner.get().producer(), commit, owner.get().coordinatorEpoch(), TxnMarker.NO_NUMBER);
         ByteBuffer batch = MarkerBatch.of(marker, wallMs);
         return log.asLeader(
                 leaderEpoch,
