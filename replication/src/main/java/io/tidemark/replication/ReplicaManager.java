@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -70,6 +71,7 @@ public final class ReplicaManager {
     private final StrayLogs strays;
     private final List<Cancellable> timers = new ArrayList<>();
     private final AtomicLong retiredCuts = new AtomicLong();
+    private volatile Consumer<Partition> roleListener = partition -> {};
     private int controllerId = -1;
     private List<Follower> registered = List.of();
 
@@ -127,6 +129,11 @@ public final class ReplicaManager {
         this.clock = clock;
         this.following = new Following(others.assignments());
         this.strays = new StrayLogs(storage.logs(), others.partitions());
+    }
+
+    /** The listener hears of each replica whose role may have changed, with no lock held. For tiered storage: not part of the API. */
+    public void listenToRoles(Consumer<Partition> listener) {
+        roleListener = listener;
     }
 
     /** Reads the checkpoints, then starts what is periodic. To be called once, before the first update. */
@@ -389,6 +396,7 @@ public final class ReplicaManager {
         if (became.roleEnded()) {
             following.end(partition.partition());
             others.signals().ended(partition.partition(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            roleListener.accept(partition);
         } else if (became.change() == Became.Change.UPDATED) {
             others.signals().followersMoved(partition.partition());
         }
@@ -478,6 +486,7 @@ public final class ReplicaManager {
         following.end(partition.partition());
         partition.stop(error);
         others.signals().ended(partition.partition(), error);
+        roleListener.accept(partition);
     }
 
     /**

@@ -31,6 +31,9 @@ public interface Signals {
     /** The log start rose: consumers' fetches that wait for an offset below it are answered now. */
     void startMoved(TopicPartition partition);
 
+    /** Consumers' fetches that wait for the partition's tier may go on. */
+    default void tierLoaded(TopicPartition partition) {}
+
     /** A role ended, the log was truncated, or the replica stopped: everyone who waits is answered with {@code error} now. */
     void ended(TopicPartition partition, ErrorCode error);
 }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Deletes records below an offset, as the partition's leader.
  *
  * <p>The leader's log start rises, no further than the high watermark (I18), and is recorded durably. Followers take it over
- * with the leader's next answers and say so in their next fetch; the request is answered once all that live have. A replica
+ * with the leader's next answers and say so in their next fetch; the request is answered once all that live have, and a tiered partition's manifest too. A replica
  * that is away learns of it when it comes back. Segments below the start are given back by the passes of retention.
  *
  * <p>Thread-safe; never blocks the caller. Bounded: only so many requests are under way, the rest is THROTTLED at once.
@@ -152,7 +152,7 @@ public final class DeleteRecordsHandler {
             }
             RecordDeletion.Deleted deleted = (RecordDeletion.Deleted) outcome;
             if (request.validateOnly()) {
-                long start = Math.max(deleted.beforeOffset(), partition.log().startOffset());
+                long start = Math.max(deleted.beforeOffset(), partition.tier().logStartOffset());
                 finish(new DeleteRecords.Result(
                         ErrorCode.NONE, "", start, partition.view().highWatermark(), -1, -1));
                 return;
@@ -189,10 +189,13 @@ public final class DeleteRecordsHandler {
                         partition.view().leaderEpoch());
             }
             boolean isDone = outcome.error() == ErrorCode.NONE;
+            String late = partition.tier().isTiered()
+                    ? "the tier or a live replica did not follow in time; repeat the request"
+                    : "not every live replica followed in time";
             return new DeleteRecords.Result(
                     outcome.error(),
-                    isDone ? "" : "the leader has deleted the records, but not every live replica followed in time",
-                    isDone ? outcome.lowestStart() : partition.log().startOffset(),
+                    isDone ? "" : "the leader has deleted the records, but " + late,
+                    isDone ? outcome.lowestStart() : partition.tier().logStartOffset(),
                     partition.view().highWatermark(),
                     -1,
                     -1);

@@ -20,6 +20,7 @@ import io.tidemark.replication.partition.ConsumerReads;
 import io.tidemark.replication.partition.EmptyBatchSkipper;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.replication.partition.ReplicaTier;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Randomness;
 import java.nio.ByteBuffer;
@@ -30,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -253,6 +255,7 @@ final class ConsumerFetches {
         // Take the view before the read, so that a later commit triggers another read and a later truncation ends the
         // wait.
         PartitionView before = partition.view();
+        long tierWakeUps = partition.tier().wakeUps();
         int limitBytes =
                 isFull ? ConsumerReads.SKIP_READ : (int) Math.max(0, Math.min(entry.maxBytes(), pass.leftBytes));
         allowRanges(pass, partition, path);
@@ -272,7 +275,7 @@ final class ConsumerFetches {
             pass.time.stop(outcome instanceof ConsumerRead.Data read ? read.readBytes() : 0);
         }
         if (outcome instanceof ConsumerRead.Data data) {
-            return found(pass, entry, partition, before, data);
+            return found(pass, entry, partition, before, data, tierWakeUps);
         }
         pass.mustRespond = true;
         return withoutData(entry, partition, before, outcome);
@@ -296,7 +299,7 @@ final class ConsumerFetches {
                     ErrorCode.NONE,
                     "",
                     before.highWatermark(),
-                    partition.log().startOffset(),
+                    partition.tier().logStartOffset(),
                     ByteBuffer.allocate(0),
                     diverging.end(),
                     -1,
@@ -315,7 +318,12 @@ final class ConsumerFetches {
     }
 
     private static ConsumerFetch.Result found(
-            Pass pass, ConsumerFetch.Entry entry, Partition partition, PartitionView before, ConsumerRead.Data data) {
+            Pass pass,
+            ConsumerFetch.Entry entry,
+            Partition partition,
+            PartitionView before,
+            ConsumerRead.Data data,
+            long tierWakeUps) {
         // Batches that placeholders have replaced count, so that the limit bounds what one fetch reads.
         pass.leftBytes -= data.readBytes();
         int sizeBytes = data.onlyEmpty() ? 0 : data.readBytes();
@@ -329,10 +337,9 @@ final class ConsumerFetches {
             pass.waits.add(new DelayedFetch.Wait(
                     partition::view,
                     now -> partition.consumerReads().serves(now, entry),
-                    partition.log()::startOffset,
+                    hasMoved(partition, entry.fetchOffset(), tierWakeUps),
                     data.leaderEpoch(),
                     before.truncations(),
-                    entry.fetchOffset(),
                     data.fetchPosition()));
         }
         boolean isFollower = before.role() == PartitionView.Role.FOLLOWER;
@@ -349,6 +356,13 @@ final class ConsumerFetches {
                 data.lastStableOffset(),
                 data.aborted(),
                 pass.reads.lease().ranges().sizeOf(data.batches()));
+    }
+
+    private static BooleanSupplier hasMoved(Partition partition, long offset, long tierWakeUps) {
+        ReplicaTier tier = partition.tier();
+        return tier.holds(offset)
+                ? () -> tier.wakeUps() != tierWakeUps || !tier.holds(offset)
+                : () -> partition.log().startOffset() > offset;
     }
 
     private static ConsumerFetch.Result refused(

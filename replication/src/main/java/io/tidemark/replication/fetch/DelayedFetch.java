@@ -7,7 +7,7 @@ import io.tidemark.model.Isolation;
 import io.tidemark.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -26,24 +26,23 @@ final class DelayedFetch extends DelayedOperation {
      *
      * @param view the partition's; one volatile read
      * @param serves whether the replica with that view serves this consumer
-     * @param logStartOffset the log's; one volatile read
+     * @param hasMoved whether the offset was deleted or evicted, or the tier has loaded it; reads only volatile fields
      * @param leaderEpoch of the read that found too little
      * @param truncations of the log before that read
      */
     record Wait(
             Supplier<PartitionView> view,
             Predicate<PartitionView> serves,
-            LongSupplier logStartOffset,
+            BooleanSupplier hasMoved,
             int leaderEpoch,
             long truncations,
-            long fetchOffset,
             long fetchPosition) {
         /** Whether the positions may no longer be valid, so that the fetch must read again. */
         private boolean isOver(PartitionView now) {
             return !serves.test(now)
                     || now.leaderEpoch() != leaderEpoch
                     || now.truncations() != truncations
-                    || logStartOffset.getAsLong() > fetchOffset;
+                    || hasMoved.getAsBoolean();
         }
     }
 

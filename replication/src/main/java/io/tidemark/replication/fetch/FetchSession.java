@@ -50,6 +50,7 @@ final class FetchSession {
         private long fetchPosition = Long.MAX_VALUE;
         private long toldHighWatermark = -1;
         private long toldLogStart = -1;
+        private long toldTierEnd;
 
         private Tracked(FetchEntry entry) {
             this.entry = entry;
@@ -92,14 +93,15 @@ final class FetchSession {
         return readerRack;
     }
 
-    /** Whether the follower copies the partition in that epoch, and its last accepted fetch has the offset within its log. */
+    /** Whether the follower copies the partition in that epoch, and its last accepted fetch has the offset within its log or the tier. */
     synchronized boolean hasOffset(TopicPartition partition, int leaderEpoch, long offset) {
         Tracked at = tracked.get(partition);
         return at != null
                 && at.partition != null
                 && at.entry.currentLeaderEpoch() == leaderEpoch
                 && at.entry.wantsRecords()
-                && at.entry.followerLogStart() <= offset
+                && (at.entry.followerLogStart() <= offset
+                        || offset < at.partition.tier().endOffset())
                 && offset <= at.entry.fetchOffset();
     }
 
@@ -148,6 +150,7 @@ final class FetchSession {
                     && before.entry.fetchOffset() < entry.fetchOffset()) {
                 now.toldHighWatermark = before.toldHighWatermark;
                 now.toldLogStart = before.toldLogStart;
+                now.toldTierEnd = before.toldTierEnd;
             }
             tracked.put(entry.partition(), now);
             held.remove(entry.partition());
@@ -174,10 +177,12 @@ final class FetchSession {
     }
 
     /**
-     * Notes that the entry got an error or a divergence. The partition is skipped until the follower sends it again.
+     * Notes that the entry got an error or a divergence. The partition is skipped until the follower sends it again, and
+     * is then told its log start anew: a follower that truncates forgets that of a tiered partition.
      */
     synchronized void refused(Tracked at) {
         at.partition = null;
+        at.toldLogStart = -1;
     }
 
     /** The partition to read from; null if the entry was refused or is not yet {@link #counted}. */
@@ -204,7 +209,7 @@ final class FetchSession {
                 if (at.entry.wantsRecords()) {
                     unchanged.add(at.partition);
                 }
-                if (at.partition.log().startOffset() != at.toldLogStart) {
+                if (at.partition.tier().logStartOffset() != at.toldLogStart) {
                     marked.add(each.getKey());
                 }
             }
@@ -340,9 +345,9 @@ final class FetchSession {
         return at.availableBytes();
     }
 
-    /** Whether the high watermark or the log start differs from the one last sent. */
-    synchronized boolean isNews(Tracked at, long highWatermark, long logStartOffset) {
-        return at.toldHighWatermark != highWatermark || at.toldLogStart != logStartOffset;
+    /** Whether the high watermark, the log start or the tier end differs from the one last sent. */
+    synchronized boolean isNews(Tracked at, long highWatermark, long logStartOffset, long tierEnd) {
+        return at.toldHighWatermark != highWatermark || at.toldLogStart != logStartOffset || at.toldTierEnd != tierEnd;
     }
 
     /** Records the high watermark and log start that a response sends. */
@@ -351,6 +356,7 @@ final class FetchSession {
         if (at != null && result.error() == ErrorCode.NONE && result.diverging() == null) {
             at.toldHighWatermark = result.highWatermark();
             at.toldLogStart = result.logStartOffset();
+            at.toldTierEnd = result.tierEndOffset();
         }
     }
 

@@ -111,6 +111,11 @@ public final class PurgatorySignals implements Signals {
         wakeConsumers(partition);
     }
 
+    @Override
+    public void tierLoaded(TopicPartition partition) {
+        wakeConsumers(partition);
+    }
+
     /**
      * Everyone who waits for the partition finds its role, truncation count or offset changed and is answered now. A
      * fetch reads again, which tells the error; a produce is told that its outcome is unknown, whatever {@code error} is.

@@ -99,6 +99,7 @@ public final class ReplicaFetch {
      * @param batches possibly empty; owned by the receiver, unless they are in the request's lease or the receiver runs on a transport's
      *     loop ({@code LeaderChannels.openLoop})
      * @param replicatedBound every replica has the committed log on disk below this offset. A change of this alone causes no result
+     * @param tierEndOffset the confirmed tier end, or 0. With OFFSET_OUT_OF_RANGE it tells the follower to restart there, from the tier
      */
     public record Result(
             TopicPartition partition,
@@ -107,7 +108,20 @@ public final class ReplicaFetch {
             long logStartOffset,
             ByteBuffer batches,
             @Nullable EpochEnd diverging,
-            long replicatedBound) {
+            long replicatedBound,
+            long tierEndOffset) {
+        /** Without a tier. */
+        public Result(
+                TopicPartition partition,
+                ErrorCode error,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable EpochEnd diverging,
+                long replicatedBound) {
+            this(partition, error, highWatermark, logStartOffset, batches, diverging, replicatedBound, 0);
+        }
+
         /** Without a replicated bound. */
         public Result(
                 TopicPartition partition,

@@ -262,7 +262,16 @@ final class ReplicaFetches {
             return diverging(entry, partition, diverging.end());
         }
         FollowerCount.Refused refused = (FollowerCount.Refused) outcome;
-        return refused(entry, refused.error(), refused.logStartOffset());
+        session.refused(at);
+        return new ReplicaFetch.Result(
+                entry.partition(),
+                refused.error(),
+                -1,
+                refused.logStartOffset(),
+                ByteBuffer.allocate(0),
+                null,
+                0,
+                refused.tierEndOffset());
     }
 
     private void signal(TopicPartition partition, Advance advance) {
@@ -326,7 +335,7 @@ final class ReplicaFetches {
                 pass.availableBytes += Math.max(data.batches().remaining(), endPosition - data.fetchPosition());
             }
             session.readAt(at, data.fetchPosition(), allowance);
-            found(session, pass, at, data, partition.log());
+            found(session, pass, at, data, partition);
             return;
         }
         pass.mustTell = true;
@@ -352,14 +361,17 @@ final class ReplicaFetches {
         return pass.foundData || allowance == ThrottleAllowance.HELD ? Minimum.NONE : Minimum.ONE_BATCH;
     }
 
-    private static void found(FetchSession session, Pass pass, Tracked at, FollowerRead.Data data, Log log) {
+    private static void found(
+            FetchSession session, Pass pass, Tracked at, FollowerRead.Data data, Partition partition) {
+        Log log = partition.log();
+        long tierEnd = partition.tier().endOffset();
         int sizeBytes = data.batches().remaining();
         pass.leftBytes -= sizeBytes;
         pass.foundData |= sizeBytes > 0;
         if (sizeBytes == 0 && session.availableBytes(at) > 0) {
             // No room was left for it, or it came meanwhile: first in the next answer.
             pass.untold.add(at);
-        } else if (sizeBytes > 0 || session.isNews(at, data.highWatermark(), data.logStartOffset())) {
+        } else if (sizeBytes > 0 || session.isNews(at, data.highWatermark(), data.logStartOffset(), tierEnd)) {
             pass.told.add(at);
             // The log's own bound covers the followers only, and the leader can lose an unflushed tail too.
             long replicatedBound = Math.min(
@@ -371,7 +383,8 @@ final class ReplicaFetches {
                     data.logStartOffset(),
                     data.batches(),
                     null,
-                    replicatedBound));
+                    replicatedBound,
+                    tierEnd));
         }
     }
 

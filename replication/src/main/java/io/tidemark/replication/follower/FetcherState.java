@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   start, and own log ends there      |
  * diverging otherwise                  | Truncate, ignoring other fields (KAFKA-14704)
  * NONE                                 | Append
+ * OFFSET_OUT_OF_RANGE with a tier end  | RestartFromTier
  * OFFSET_OUT_OF_RANGE, below the       | Restart at the leader's log start
  *   leader's log start, or own log empty |
  * OFFSET_OUT_OF_RANGE otherwise        | Pause: a log with records is never dropped on this error alone
@@ -415,6 +416,9 @@ final class FetcherState {
     }
 
     private FetcherStep outOfRange(FetchEntry asked, ReplicaFetch.Result result, long nowNs) {
+        if (result.tierEndOffset() > 0) {
+            return new FetcherStep.RestartFromTier(asked, result.tierEndOffset());
+        }
         boolean emptyLog = asked.lastFetchedEpoch() < 0;
         if (result.logStartOffset() >= 0 && (asked.fetchOffset() < result.logStartOffset() || emptyLog)) {
             return new Restart(asked, result.logStartOffset());

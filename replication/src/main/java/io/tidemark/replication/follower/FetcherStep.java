@@ -27,7 +27,8 @@ sealed interface FetcherStep {
                             result.logStartOffset(),
                             result.batches().slice(result.batches().position(), sizeBytes),
                             null,
-                            result.replicatedBound()));
+                            result.replicatedBound(),
+                            result.tierEndOffset()));
         }
 
         @Override
@@ -46,6 +47,14 @@ sealed interface FetcherStep {
 
     /** The leader has deleted what this replica needs next: starts again, empty, at the leader's log start. */
     record Restart(FetchEntry asked, long logStartOffset) implements FetcherStep {
+        @Override
+        public TopicPartition partition() {
+            return asked.partition();
+        }
+    }
+
+    /** Starts again, empty, at the tier end, once the producer states there are loaded. */
+    record RestartFromTier(FetchEntry asked, long tierEndOffset) implements FetcherStep {
         @Override
         public TopicPartition partition() {
             return asked.partition();

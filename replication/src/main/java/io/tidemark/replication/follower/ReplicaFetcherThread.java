@@ -1,6 +1,7 @@
 package io.tidemark.replication.follower;
 
 import io.tidemark.core.log.LogClosedException;
+import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.Endpoint;
@@ -11,6 +12,7 @@ import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.follower.FetcherStep.Append;
 import io.tidemark.replication.follower.FetcherStep.Pause;
 import io.tidemark.replication.follower.FetcherStep.Restart;
+import io.tidemark.replication.follower.FetcherStep.RestartFromTier;
 import io.tidemark.replication.follower.FetcherStep.Truncate;
 import io.tidemark.replication.partition.DamageStep;
 import io.tidemark.replication.partition.FollowerPosition;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -361,13 +364,34 @@ final class ReplicaFetcherThread implements AutoCloseable {
             if (markerBytes == 0 && !isEmptyAppend(step)) {
                 state.onNoRoom(step.partition());
             }
+        } else if (partition != null && step instanceof RestartFromTier restart) {
+            restartFromTier(restart, partition, changed);
         } else if (partition != null) {
             apply(step, partition, changed);
         }
     }
 
+    /** The other partitions go on while the store is read. */
+    private void restartFromTier(RestartFromTier step, Partition partition, List<Partition> changed) {
+        Optional<RestartPoint> point = partition.tier().takeRestartPoint(step.tierEndOffset());
+        if (point.isPresent()) {
+            apply(
+                    step,
+                    partition,
+                    changed,
+                    () -> partition.restartFromTier(step.asked().currentLeaderEpoch(), point.get()));
+        } else {
+            onPause(state.pauseAfterFailure(
+                    step.partition(), environment.clock().monotonicNs(), ErrorCode.OFFSET_NOT_AVAILABLE));
+        }
+    }
+
     private void apply(FetcherStep step, Partition partition, List<Partition> changed) {
-        FollowerStep outcome = served.apply(step, partition, () -> touchLog(step, partition));
+        apply(step, partition, changed, () -> touchLog(step, partition));
+    }
+
+    private void apply(FetcherStep step, Partition partition, List<Partition> changed, Supplier<FollowerStep> change) {
+        FollowerStep outcome = served.apply(step, partition, () -> guarded(step, change));
         if (outcome instanceof FollowerStep.Done && !isEmptyAppend(step)) {
             changed.add(partition);
         }
@@ -385,22 +409,23 @@ final class ReplicaFetcherThread implements AutoCloseable {
         return step instanceof Append append && !append.result().batches().hasRemaining();
     }
 
-    /** A failure of one partition is that partition's alone; a disk's or the design's is everybody's. */
     private FollowerStep touchLog(FetcherStep step, Partition partition) {
+        if (step instanceof Append append) {
+            return partition.appendAsFollower(append.asked().currentLeaderEpoch(), append.result());
+        }
+        if (step instanceof Truncate truncate) {
+            LOG.info("{} diverges from its leader {}: {}", step.partition(), leaderId, truncate.diverging());
+            return partition.truncateAsFollower(truncate.asked().currentLeaderEpoch(), truncate.diverging());
+        }
+        Restart restart = (Restart) step;
+        LOG.info("truncating {} fully to the leader's log start offset {}", step.partition(), restart.logStartOffset());
+        return partition.restartAsFollower(restart.asked().currentLeaderEpoch(), restart.logStartOffset());
+    }
+
+    /** A failure of one partition is that partition's alone; a disk's or the design's is everybody's. */
+    private FollowerStep guarded(FetcherStep step, Supplier<FollowerStep> change) {
         try {
-            if (step instanceof Append append) {
-                return partition.appendAsFollower(append.asked().currentLeaderEpoch(), append.result());
-            }
-            if (step instanceof Truncate truncate) {
-                LOG.info("{} diverges from its leader {}: {}", step.partition(), leaderId, truncate.diverging());
-                return partition.truncateAsFollower(truncate.asked().currentLeaderEpoch(), truncate.diverging());
-            }
-            Restart restart = (Restart) step;
-            LOG.info(
-                    "truncating {} fully to the leader's log start offset {}",
-                    step.partition(),
-                    restart.logStartOffset());
-            return partition.restartAsFollower(restart.asked().currentLeaderEpoch(), restart.logStartOffset());
+            return change.get();
         } catch (KafkaStorageException e) {
             stopped = true;
             environment.storageFailures().onStorageFailure(e);

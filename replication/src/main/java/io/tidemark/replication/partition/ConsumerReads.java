@@ -34,6 +34,7 @@ public final class ConsumerReads {
 
     private final Log log;
     private final LogReads reads;
+    private final TimeSearcher times;
     private final int localBrokerId;
     private final LocalReplicaState replica;
     private final ReadPermit permit;
@@ -68,6 +69,7 @@ public final class ConsumerReads {
             Function<Supplier<OffsetLookup>, OffsetLookup> locked) {
         this.log = log;
         this.reads = reads;
+        this.times = new TimeSearcher(log, replica.tier());
         this.localBrokerId = localBrokerId;
         this.replica = replica;
         this.permit = permit;
@@ -130,16 +132,18 @@ public final class ConsumerReads {
 
     /**
      * Finds the first committed record whose timestamp is at least {@code timestampMs}; the high watermark if there is
-     * none. Scans the log on disk while {@code isWanted} is true, so do not call it on an event loop.
+     * none. Scans the log on disk while {@code isWanted} is true, so do not call it on an event loop. OFFSET_NOT_AVAILABLE
+     * while the search waits for the tier: the caller repeats it.
      */
     public OffsetLookup lookupTime(
             long timestampMs, int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
-        return search(clientLeaderEpoch, isolation, bound -> log.search(new TimeSearch(timestampMs, bound, isWanted)));
+        return search(
+                clientLeaderEpoch, isolation, bound -> times.search(new TimeSearch(timestampMs, bound, isWanted)));
     }
 
     /** As {@link #lookupTime}, for the first of the committed records that have the largest timestamp. */
     public OffsetLookup lookupLargestTimestamp(int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
-        return search(clientLeaderEpoch, isolation, bound -> reads.largestTimestamp(bound, isWanted));
+        return search(clientLeaderEpoch, isolation, bound -> times.largestTimestamp(bound, isWanted));
     }
 
     private OffsetLookup search(int clientLeaderEpoch, Isolation isolation, LongFunction<TimeSearch.Result> below) {
@@ -188,7 +192,7 @@ public final class ConsumerReads {
                 Fencing.message(error, log.partition()),
                 Fencing.otherLeader(view, localBrokerId),
                 view.leaderEpoch(),
-                log.startOffset());
+                replica.tier().logStartOffset());
     }
 
     private OffsetLookup refusedLookup(ErrorCode error, PartitionView view) {

@@ -1,12 +1,12 @@
 package io.tidemark.replication.partition;
 
-import io.tidemark.core.log.Log;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import java.nio.ByteBuffer;
+import java.util.function.Function;
 
 /**
  * Reads so that the first batch holds a record for the consumer. Some Kafka clients advance by records only, and would fetch an empty
@@ -43,12 +43,12 @@ public final class EmptyBatchSkipper {
         return new EmptyBatchSkipper(true);
     }
 
-    Read read(Log log, ReadRequest request) {
+    Read read(Function<ReadRequest, ReadResult> log, ReadRequest request) {
         boolean hasWholeBudget = leftBytes == BUDGET_BYTES;
         ReadRequest next = request;
         ByteBuffer lastEmpty = ByteBuffer.allocate(0);
         while (true) {
-            ReadResult result = log.read(next);
+            ReadResult result = log.apply(next);
             if (!(result instanceof ReadResult.Data data)) {
                 return new Read(result, false);
             }

@@ -13,9 +13,16 @@ public sealed interface FollowerCount {
 
     /**
      * Nothing was counted (I6): FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH (also for a broker that this leader does not
-     * know as a replica yet), NOT_LEADER_OR_FOLLOWER, STALE_BROKER_EPOCH, INCONSISTENT_TOPIC_ID, OFFSET_OUT_OF_RANGE.
+     * know as a replica yet), NOT_LEADER_OR_FOLLOWER, STALE_BROKER_EPOCH, INCONSISTENT_TOPIC_ID, OFFSET_OUT_OF_RANGE;
+     * OFFSET_NOT_AVAILABLE if the follower must wait until the leader has opened its tier.
      *
-     * @param logStartOffset of the leader
+     * @param logStartOffset of the leader's local log
+     * @param tierEndOffset if above 0, the follower is to restart its log there, from the tier
      */
-    record Refused(ErrorCode error, long logStartOffset) implements FollowerCount {}
+    record Refused(ErrorCode error, long logStartOffset, long tierEndOffset) implements FollowerCount {
+        /** Without a tier. */
+        public Refused(ErrorCode error, long logStartOffset) {
+            this(error, logStartOffset, 0);
+        }
+    }
 }

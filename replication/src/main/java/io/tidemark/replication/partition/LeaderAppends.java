@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderAppends {
     private final Log log;
     private final LogReads reads;
+    private final ReplicaTier tier;
     private final int localBrokerId;
     private final Supplier<Published> published;
     private final IntFunction<Advance> onAppended;
@@ -29,11 +30,13 @@ final class LeaderAppends {
     LeaderAppends(
             Log log,
             LogReads reads,
+            ReplicaTier tier,
             int localBrokerId,
             Supplier<Published> published,
             IntFunction<Advance> onAppended) {
         this.log = log;
         this.reads = reads;
+        this.tier = tier;
         this.localBrokerId = localBrokerId;
         this.published = published;
         this.onAppended = onAppended;
@@ -124,7 +127,7 @@ final class LeaderAppends {
                 appended.lastOffset(),
                 leaderEpoch,
                 appended.end(),
-                log.startOffset(),
+                tier.logStartOffset(),
                 advance,
                 appendTimeMs);
     }

@@ -47,7 +47,7 @@ final class LeaderRole {
     private static final int MIN_ISR_BY_DEFAULT = 1;
 
     private final int localBrokerId;
-    private final long epochStartOffset;
+    private final LogEnd epochStart;
     private final long lagTimeMaxNs;
     private final SafetyRules rules;
     private final HighWatermark highWatermark;
@@ -76,7 +76,7 @@ final class LeaderRole {
             ReplicaSettings settings,
             long nowNs) {
         this.localBrokerId = state.leader();
-        this.epochStartOffset = epochStart.offset();
+        this.epochStart = epochStart;
         this.lagTimeMaxNs = settings.replicaLagTimeMax().toNanos();
         this.rules = settings.rules();
         this.highWatermark = highWatermark;
@@ -90,8 +90,8 @@ final class LeaderRole {
     }
 
     /** Where the epoch begins in this log. */
-    long epochStartOffset() {
-        return epochStartOffset;
+    LogEnd epochStart() {
+        return epochStart;
     }
 
     /** The pending proposal, if any. */
@@ -357,7 +357,7 @@ final class LeaderRole {
     }
 
     private boolean mayJoin(FollowerProgress follower, LeaderNow now) {
-        long from = rules.keeps(SafetyRule.JOIN_FROM_EPOCH_START) ? epochStartOffset : 0;
+        long from = rules.keeps(SafetyRule.JOIN_FROM_EPOCH_START) ? epochStart.offset() : 0;
         return follower.mayJoin(highWatermark.offset(), from, now.timeNs());
     }
 

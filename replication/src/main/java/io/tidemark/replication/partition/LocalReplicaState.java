@@ -5,15 +5,18 @@ import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDamage;
 import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.record.Placeholder;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
+import io.tidemark.replication.internal.tier.CatchUp;
 import io.tidemark.replication.partition.Became.Change;
 import io.tidemark.replication.partition.PartitionView.Role;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,6 +42,7 @@ final class LocalReplicaState {
     private final FollowerFence fence;
     private final HighWatermark highWatermark;
     private final StableOffset stable;
+    private final ReplicaTier tier;
 
     /** The last checkpointed high watermark, to which {@code replica.truncation=high-watermark} truncates. */
     private long checkpointedHighWatermark;
@@ -84,6 +88,7 @@ final class LocalReplicaState {
         this.highWatermark = HighWatermark.loaded(
                 initialHighWatermark, log.startOffset(), log.end().offset());
         this.stable = new StableOffset(log, settings.rules());
+        this.tier = new ReplicaTier(log, settings.rules());
         this.checkpointedHighWatermark = highWatermark.offset();
         log.committedBound(highWatermark.offset());
         this.published = new Published(view(), idleError, known, NO_STARTS);
@@ -96,6 +101,10 @@ final class LocalReplicaState {
     @Nullable
     LeaderRole leader() {
         return leader;
+    }
+
+    ReplicaTier tier() {
+        return tier;
     }
 
     /** An advance in which nothing changed. */
@@ -112,7 +121,15 @@ final class LocalReplicaState {
         Change change = changeBy(state);
         Advance advance = unmoved();
         switch (change) {
-            case LEADER -> advance = lead(state, now.timeNs());
+            case LEADER -> {
+                if (tier.mustWait(state)) {
+                    awaitTier(state);
+                    change = Change.STOPPED;
+                } else {
+                    begin(state, true);
+                    advance = lead(state, now.timeNs(), () -> {});
+                }
+            }
             case FOLLOWER -> follow(state);
             case UPDATED -> advance = update(state, now);
             case STOPPED -> {
@@ -125,11 +142,24 @@ final class LocalReplicaState {
     }
 
     /**
+     * The tier is open: a leader that has waited for it takes its role.
+     *
+     * @param firstAppends runs as the leader, and before any producer is served
+     */
+    Advance serve(long nowNs, Runnable firstAppends) {
+        if (leader == null) {
+            return lead(Objects.requireNonNull(known), nowNs, firstAppends);
+        }
+        firstAppends.run();
+        return onLocalEnd();
+    }
+
+    /**
      * Ends the leadership of that epoch permanently. A late push or response must not restart it, because its pending
      * proposal would be forgotten.
      */
     boolean stepDown(int leaderEpoch) {
-        if (leader == null || leader.leaderEpoch() != leaderEpoch) {
+        if (leader == null ? !awaitsTierIn(leaderEpoch) : leader.leaderEpoch() != leaderEpoch) {
             return false;
         }
         supersededEpoch = leaderEpoch;
@@ -160,18 +190,34 @@ final class LocalReplicaState {
         if (diverging.isPresent()) {
             return new FollowerCount.Diverging(diverging.get());
         }
-        if (offset < log.startOffset() || offset > now.end().offset()) {
-            return new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
-        }
-        // An in-sync follower has the committed records. Any other might keep producer states of uncommitted ones.
-        if (Fencing.isUnverifiable(log.epochs(), log.startOffset(), entry) && !role.waitsFor(from.brokerId())) {
-            // An end offset below the log start makes followers of every version restart at the log start.
-            return new FollowerCount.Diverging(new EpochEnd(entry.lastFetchedEpoch(), offset - 1));
+        FollowerCount elsewhere = unlessContinues(entry, role.waitsFor(from.brokerId()), now.end());
+        if (elsewhere != null) {
+            return elsewhere;
         }
         Advance advance = entry.wantsRecords() ? role.onFetch(from, located(offset, now.end()), now) : unmoved();
         role.onLogStart(from, entry.followerLogStart());
         role.onFlushed(from, Math.min(entry.flushedOffset(), offset));
         return new FollowerCount.Counted(advance);
+    }
+
+    /** Null if the follower, whose log does not diverge, can continue from this one. */
+    private @Nullable FollowerCount unlessContinues(FetchEntry entry, boolean isMember, LogEnd end) {
+        long offset = entry.fetchOffset();
+        long localStart = log.startOffset();
+        // An in-sync follower has the committed records. Any other might keep producer states of uncommitted ones.
+        boolean isUnverified =
+                !isMember && Fencing.isUnverifiable(log.epochs(), localStart, entry) && !tier.confirms(entry);
+        CatchUp way = tier.isTiered() ? tier.catchUp(entry, isMember, isUnverified) : CatchUp.FROM_LEADER;
+        if (way != CatchUp.FROM_LEADER) {
+            return way == CatchUp.WAIT
+                    ? new FollowerCount.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, localStart)
+                    : new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, localStart, tier.endOffset());
+        }
+        if (offset < localStart || offset > end.offset()) {
+            return new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, localStart);
+        }
+        // An end offset below the log start makes followers of every version restart at the log start.
+        return isUnverified ? new FollowerCount.Diverging(new EpochEnd(entry.lastFetchedEpoch(), offset - 1)) : null;
     }
 
     /** Checks the topic id and leader epoch of a follower's fetch. May be called without the lock. */
@@ -225,7 +271,10 @@ final class LocalReplicaState {
         }
         publish();
         log.transactions().replicatedBound(Math.min(result.replicatedBound(), highWatermark.offset()));
-        log.advanceStartOffset(result.logStartOffset());
+        if (log.advanceStartOffset(result.logStartOffset())) {
+            tier.onDeletedBelow(result.logStartOffset());
+        }
+        tier.onLeadersTierEnd(result.tierEndOffset());
         return done();
     }
 
@@ -247,6 +296,23 @@ final class LocalReplicaState {
             restart(leaderLogStart);
         }
         return done();
+    }
+
+    /** A log with records above the point keeps them: the point was loaded for an earlier response. */
+    FollowerStep restartFromTier(RestartPoint point) {
+        long end = log.end().offset();
+        if (end <= point.offset() || end == log.startOffset()) {
+            restartAt(point);
+        }
+        return done();
+    }
+
+    void restartAt(RestartPoint point) {
+        RestartPoint used = settings.rules().keeps(SafetyRule.RESTART_KEEPS_PRODUCERS)
+                ? point
+                : RestartPoint.withoutProducers(point.offset(), point.lastEpoch());
+        LOG.info("restarting {} at its tier end {}; the log ended at {}", log.partition(), point.offset(), log.end());
+        truncate(point.offset(), () -> log.tiering().restartAt(used));
     }
 
     DamageStep cutAtDamage(int leaderId) {
@@ -291,28 +357,14 @@ final class LocalReplicaState {
                 || state.eligible().stream().anyMatch(member -> member.brokerId() == localBrokerId);
     }
 
+    /** To be called as a leader only. */
     OffsetLookup lookup(OffsetLookup.Which which) {
-        int epoch = published.view().leaderEpoch();
-        if (which == OffsetLookup.Which.EARLIEST) {
-            long start = log.startOffset();
-            return new OffsetLookup.Found(start, epoch, -1, log.epochs().epochAt(start));
-        }
-        boolean known = leader != null && highWatermark.offset() >= leader.epochStartOffset();
-        long end = which == OffsetLookup.Which.LAST_STABLE
-                ? published.view().lastStableOffsetFrom(log.startOffset())
-                : highWatermark.offset();
-        return known
-                ? new OffsetLookup.Found(end, epoch, -1, epoch)
-                : new OffsetLookup.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionState.NO_LEADER, epoch);
+        return new LeaderOffsets(log, tier, published.view())
+                .lookup(which, Objects.requireNonNull(leader).epochStart().offset());
     }
 
     OffsetLookup endOfEpoch(int epoch) {
-        int current = published.view().leaderEpoch();
-        return log.epochs()
-                .endOf(epoch)
-                .filter(end -> epoch <= current)
-                .map(end -> new OffsetLookup.Found(end.endOffset(), current, -1, end.epoch()))
-                .orElseGet(() -> new OffsetLookup.Found(-1, current));
+        return new LeaderOffsets(log, tier, published.view()).endOfEpoch(epoch);
     }
 
     /** To be called as a leader only. */
@@ -327,8 +379,11 @@ final class LocalReplicaState {
         if (target < 0 || (validateOnly ? target > end : !log.advanceStartOffset(target))) {
             return refusedDeletion(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "records can be deleted before an offset from " + log.startOffset() + " to the high watermark "
+                    "records can be deleted before an offset from " + tier.logStartOffset() + " to the high watermark "
                             + end + ", not before " + beforeOffset);
+        }
+        if (!validateOnly) {
+            tier.onDeletedBelow(target);
         }
         return new RecordDeletion.Deleted(target, epoch);
     }
@@ -337,7 +392,7 @@ final class LocalReplicaState {
         return new RecordDeletion.Refused(
                 error,
                 message,
-                log.startOffset(),
+                tier.logStartOffset(),
                 highWatermark.offset(),
                 PartitionState.NO_LEADER,
                 published.view().leaderEpoch());
@@ -380,14 +435,35 @@ final class LocalReplicaState {
         return repeats && !settings.rules().keeps(SafetyRule.REFUSAL_RAISES_EPOCH) ? Change.UPDATED : change;
     }
 
-    private Advance lead(PartitionState state, long nowNs) {
+    private void begin(PartitionState state, boolean isLeader) {
         endRole(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         known = state;
+        tier.begin(state, isLeader);
+    }
+
+    /** The replica has no role until {@link #serve}. A later state of the same epoch does not interrupt the opening. */
+    private void awaitTier(PartitionState state) {
+        if (!awaitsTierIn(state.leaderEpoch())) {
+            begin(state, true);
+            log.becomeFollower(state.leaderEpoch());
+        }
+        known = state;
+    }
+
+    private boolean awaitsTierIn(int leaderEpoch) {
+        return leader == null
+                && tier.term()
+                        .filter(term -> term.isLeader() && term.leaderEpoch() == leaderEpoch)
+                        .isPresent();
+    }
+
+    private Advance lead(PartitionState state, long nowNs, Runnable firstAppends) {
         LogEnd epochStart = log.becomeLeader(state.leaderEpoch());
         if (isInGap(epochStart)) {
             // Followers advance by batches only, and must get here to join the in-sync set.
             log.appendAsLeader(Placeholder.unassigned().bytes(), state.leaderEpoch());
         }
+        firstAppends.run();
         highWatermark.locate(log.positionOf(highWatermark.offset()));
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);
         provedBefore.forEach((id, offset) ->
@@ -403,8 +479,7 @@ final class LocalReplicaState {
     }
 
     private void follow(PartitionState state) {
-        endRole(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        known = state;
+        begin(state, false);
         log.becomeFollower(state.leaderEpoch());
         follower = FollowerRole.of(state);
         truncation.onBecomeFollower(checkpointedHighWatermark).ifPresent(this::cut);
@@ -429,6 +504,7 @@ final class LocalReplicaState {
         highWatermark.forgetPosition();
         log.transactions().replicatedBound(0);
         publish();
+        tier.end();
     }
 
     private void cut(long target) {
@@ -444,6 +520,7 @@ final class LocalReplicaState {
         highWatermark.cutTo(target);
         highWatermark.forgetPosition();
         publish();
+        tier.onTruncated();
         try {
             truncateLog.run();
         } finally {

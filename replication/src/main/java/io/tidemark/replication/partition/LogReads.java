@@ -20,10 +20,11 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.fetch.ColdReads;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
+import io.tidemark.replication.internal.tier.TierReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,11 +41,15 @@ final class LogReads {
     private static final ByteBuffer NO_BATCHES = ByteBuffer.allocate(0);
 
     private final Log log;
+    private final Function<ReadRequest, ReadResult> localReads;
+    private final ReplicaTier tier;
     private final SafetyRules rules;
     private final FollowerFence fence;
 
-    LogReads(Log log, SafetyRules rules) {
+    LogReads(Log log, ReplicaTier tier, SafetyRules rules) {
         this.log = log;
+        this.localReads = log::read;
+        this.tier = tier;
         this.rules = rules;
         this.fence = new FollowerFence(rules);
     }
@@ -59,7 +64,8 @@ final class LogReads {
         ReadResult result =
                 log.read(new ReadRequest(entry.fetchOffset(), maxBytes, ReadRequest.TO_END, minimum, lease));
         if (result instanceof ReadResult.Data data) {
-            return new FollowerRead.Data(data.batches(), view.highWatermark(), data.startOffset(), data.position());
+            return new FollowerRead.Data(
+                    data.batches(), view.highWatermark(), tier.logStartFor(data.startOffset()), data.position());
         }
         if (result instanceof ReadResult.Corrupt) {
             return new FollowerRead.Refused(ErrorCode.CORRUPT_MESSAGE, log.startOffset());
@@ -86,12 +92,12 @@ final class LogReads {
     private @Nullable ConsumerRead withoutBatches(
             ConsumerFetch.Entry entry, PartitionView view, Isolation isolation, int maxBytes) {
         long offset = entry.fetchOffset();
-        Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), entry.lastFetchedEpoch(), offset);
+        Optional<EpochEnd> diverging = Fencing.divergence(tier.epochs(), entry.lastFetchedEpoch(), offset);
         if (diverging.isPresent()) {
             return new ConsumerRead.Diverging(diverging.get());
         }
         LogEnd end = log.end();
-        if (offset < log.startOffset() || offset > end.offset()) {
+        if (offset < tier.logStartOffset() || offset > end.offset()) {
             return outOfRange(offset, view, end);
         }
         long limit = view.endOffset(isolation);
@@ -103,18 +109,19 @@ final class LogReads {
 
     /**
      * Returns null if compaction or retention ran between the read and the lookup of aborted transactions, since the
-     * two may then not match.
+     * two may then not match; and if the offset was evicted meanwhile.
      */
     private @Nullable ConsumerRead tryRead(ConsumerReads.Request asked, ReadRequest request, PartitionView view) {
         Isolation isolation = asked.isolation();
         Object segments = log.transactions().segmentsVersion();
+        TierReads tiered = tier.holds(request.offset()) ? new TierReads(log, tier.reader()) : null;
+        Function<ReadRequest, ReadResult> source = tiered == null ? localReads : tiered;
         EmptyBatchSkipper.Read read = asked.reader().skipsEmptyBatches()
-                ? asked.skipper().read(log, request)
-                : new EmptyBatchSkipper.Read(log.read(request), false);
+                ? asked.skipper().read(source, request)
+                : new EmptyBatchSkipper.Read(source.apply(request), false);
+        TierReader.Read ofTier = tiered == null ? null : tiered.last();
         if (!(read.result() instanceof ReadResult.Data found)) {
-            return read.result() instanceof ReadResult.Corrupt corrupt
-                    ? corrupt(corrupt, view)
-                    : outOfRange(request.offset(), view, log.end());
+            return withoutData(read.result(), ofTier, request.offset(), view);
         }
         ByteBuffer batches = found.batches();
         FileRange range = asked.lease().ranges().of(batches);
@@ -124,8 +131,9 @@ final class LogReads {
         boolean hidesMarkers = !asked.reader().showsMarkers();
         if ((isCommittedOnly || hidesMarkers) && hasTransactional(batches, range)) {
             if (isCommittedOnly) {
-                aborted = abortedIn(range == null ? BatchSummary.of(batches) : range.batches(), request.offset());
-                if (!segments.equals(log.transactions().segmentsVersion()) || log.startOffset() > request.offset()) {
+                aborted = abortedIn(
+                        range == null ? BatchSummary.of(batches) : range.batches(), request.offset(), ofTier, segments);
+                if (aborted == null) {
                     return null;
                 }
             }
@@ -134,17 +142,31 @@ final class LogReads {
                 aborted = List.of();
             }
         }
-        long start = log.startOffset();
+        long localStart = log.startOffset();
         return new ConsumerRead.Data(
                 batches,
                 view.highWatermark(),
-                start,
+                tier.logStartFor(localStart),
                 read.onlyEmpty() ? view.endPosition(isolation) : found.position(),
                 view.leaderEpoch(),
                 read.onlyEmpty(),
-                view.lastStableOffsetFrom(start),
+                view.lastStableOffsetFrom(localStart),
                 aborted,
                 readBytes);
+    }
+
+    private @Nullable ConsumerRead withoutData(
+            ReadResult result, TierReader.@Nullable Read ofTier, long offset, PartitionView view) {
+        if (ofTier instanceof TierReader.Pending) {
+            return nothing(view, TierReads.PENDING_POSITION);
+        }
+        if (ofTier instanceof TierReader.Damaged damaged) {
+            return corrupt(" cannot be read from its tier: " + damaged.message(), view);
+        }
+        if (result instanceof ReadResult.Corrupt corrupt) {
+            return corrupt(" is " + corrupt.damage().message(), view);
+        }
+        return ofTier == null && tier.holds(offset) ? null : outOfRange(offset, view, log.end());
     }
 
     private static boolean hasTransactional(ByteBuffer batches, @Nullable FileRange range) {
@@ -156,9 +178,20 @@ final class LogReads {
     /**
      * A Kafka client drops a listed producer's batches until it sees an abort marker. So a transaction whose marker was skipped must not be
      * listed: the client would drop the committed one after it.
+     *
+     * @param segments their version before the read
+     * @return null if the batches must be read again
      */
-    private List<AbortedTxn> abortedIn(BatchSummary batches, long fetchOffset) {
-        return log.transactions().aborted(Math.max(fetchOffset, batches.baseOffset()), batches.nextOffset());
+    private @Nullable List<AbortedTxn> abortedIn(
+            BatchSummary batches, long fetchOffset, TierReader.@Nullable Read ofTier, Object segments) {
+        long from = Math.max(fetchOffset, batches.baseOffset());
+        if (ofTier instanceof TierReader.Batches tiered) {
+            return tiered.aborted().stream()
+                    .filter(txn -> txn.markerOffset() >= from && txn.firstOffset() < batches.nextOffset())
+                    .toList();
+        }
+        List<AbortedTxn> aborted = log.transactions().aborted(from, batches.nextOffset());
+        return segments.equals(log.transactions().segmentsVersion()) && log.startOffset() <= from ? aborted : null;
     }
 
     /** The record that a search below {@code latest} finds; {@code latest} if it finds none. */
@@ -175,34 +208,12 @@ final class LogReads {
                     found.offset(),
                     latest.leaderEpoch(),
                     found.timestampMs(),
-                    log.epochs().epochAt(found.offset()));
+                    tier.epochs().epochAt(found.offset()));
         }
+        ErrorCode givenUp = tier.isTiered() ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.REQUEST_TIMED_OUT;
         return result instanceof TimeSearch.None
                 ? new OffsetLookup.Found(latest.offset(), latest.leaderEpoch())
-                : new OffsetLookup.Refused(ErrorCode.REQUEST_TIMED_OUT, PartitionState.NO_LEADER, latest.leaderEpoch());
-    }
-
-    /**
-     * Finds the largest timestamp by bisection, in at most 64 searches; those above every segment's largest timestamp
-     * read nothing. The segments' own maximum is not enough: its record may be deleted, compacted away or uncommitted.
-     */
-    TimeSearch.Result largestTimestamp(long boundOffset, BooleanSupplier isWanted) {
-        TimeSearch.Result largest = new TimeSearch.None();
-        long foundMs = -1;
-        long atMostMs = Long.MAX_VALUE;
-        while (foundMs < atMostMs) {
-            long middleMs = (foundMs + 1 + atMostMs) >>> 1;
-            TimeSearch.Result result = log.search(new TimeSearch(middleMs, boundOffset, isWanted));
-            if (result instanceof TimeSearch.Found found) {
-                largest = found;
-                foundMs = Math.max(middleMs, found.timestampMs());
-            } else if (result instanceof TimeSearch.None) {
-                atMostMs = middleMs - 1;
-            } else {
-                return result;
-            }
-        }
-        return largest;
+                : new OffsetLookup.Refused(givenUp, PartitionState.NO_LEADER, latest.leaderEpoch());
     }
 
     /** The append time of the first batch; -1 if it has none. */
@@ -233,36 +244,36 @@ final class LogReads {
     }
 
     private ConsumerRead nothing(PartitionView view, long position) {
-        long start = log.startOffset();
+        long localStart = log.startOffset();
         return new ConsumerRead.Data(
                 NO_BATCHES,
                 view.highWatermark(),
-                start,
+                tier.logStartFor(localStart),
                 position,
                 view.leaderEpoch(),
                 false,
-                view.lastStableOffsetFrom(start),
+                view.lastStableOffsetFrom(localStart),
                 List.of(),
                 0);
     }
 
-    private ConsumerRead corrupt(ReadResult.Corrupt corrupt, PartitionView view) {
+    private ConsumerRead corrupt(String how, PartitionView view) {
         return new ConsumerRead.Refused(
                 ErrorCode.CORRUPT_MESSAGE,
-                log.partition() + " is " + corrupt.damage().message(),
+                log.partition() + how,
                 PartitionState.NO_LEADER,
                 view.leaderEpoch(),
-                log.startOffset());
+                tier.logStartOffset());
     }
 
     private ConsumerRead outOfRange(long offset, PartitionView view, LogEnd end) {
-        String message = "offset " + offset + " of " + log.partition() + " is outside " + log.startOffset() + ".."
+        String message = "offset " + offset + " of " + log.partition() + " is outside " + tier.logStartOffset() + ".."
                 + end.offset();
         return new ConsumerRead.Refused(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
                 message,
                 PartitionState.NO_LEADER,
                 view.leaderEpoch(),
-                log.startOffset());
+                tier.logStartOffset());
     }
 }

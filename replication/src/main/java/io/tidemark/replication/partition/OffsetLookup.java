@@ -12,7 +12,13 @@ public sealed interface OffsetLookup {
         /** The high watermark: what a consumer that starts at the end fetches first. */
         LATEST,
         /** The last stable offset: the same for a consumer with READ_COMMITTED. */
-        LAST_STABLE;
+        LAST_STABLE,
+        /** The first offset of the leader's local log. */
+        LOCAL_START,
+        /** The last offset in the tier; -1 if there is none. */
+        LAST_TIERED,
+        /** The next offset to upload; -1 if the partition is not tiered. */
+        TIER_END;
 
         /** The end of the partition for a consumer. */
         public static Which endFor(Isolation isolation) {
@@ -40,7 +46,7 @@ public sealed interface OffsetLookup {
 
     /**
      * Includes OFFSET_NOT_AVAILABLE: the latest offset is not known until a new leader's high watermark has reached the
-     * start of its epoch (I16). A search by time may also end with REQUEST_TIMED_OUT, CORRUPT_MESSAGE or THROTTLED.
+     * start of its epoch (I16), nor the earliest until it has opened its tier. A search by time may also end with REQUEST_TIMED_OUT, CORRUPT_MESSAGE or THROTTLED.
      *
      * @param leader broker id of the leader if this replica knows another one, else -1
      */

@@ -8,6 +8,7 @@ import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.LogTransactions;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.UnknownProducers;
+import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.Acks;
@@ -25,6 +26,7 @@ import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.internal.ReadPermit;
+import io.tidemark.replication.internal.tier.TierRange;
 import io.tidemark.replication.partition.Became.Change;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -93,12 +95,13 @@ public final class Partition {
             Runnable checkpoint) {
         this.checkpoint = checkpoint;
         this.log = log;
-        this.reads = new LogReads(log, settings.rules());
         this.localBrokerId = localBrokerId;
         this.localBrokerEpoch = localBrokerEpoch;
         this.countsForcedEnds = settings.countsForcedEnds();
         this.replica = new LocalReplicaState(log, localBrokerId, settings, initialHighWatermark);
-        this.appends = new LeaderAppends(log, reads, localBrokerId, replica::published, this::onAppended);
+        this.reads = new LogReads(log, replica.tier(), settings.rules());
+        this.appends =
+                new LeaderAppends(log, reads, replica.tier(), localBrokerId, replica::published, this::onAppended);
         this.readPermit = new ReadPermit(log.partition(), this::view, this::isInSync);
         this.consumerReads =
                 new ConsumerReads(log, reads, localBrokerId, replica, readPermit, settings.rules(), this::locked);
@@ -119,6 +122,21 @@ public final class Partition {
     /** Reads batches and offsets for consumers. */
     public ConsumerReads consumerReads() {
         return consumerReads;
+    }
+
+    /** Where the whole log starts, and what of it is tiered. Not part of the API. */
+    public ReplicaTier tier() {
+        return replica.tier();
+    }
+
+    /** For tiered storage. Not part of the API. */
+    public TierEvents tierEvents() {
+        return new TierEvents(log, replica, new TierEvents.Lock() {
+            @Override
+            public <T> T call(Supplier<T> step) {
+                return cutting(() -> locked(step));
+            }
+        });
     }
 
     /** For the replica's fetcher. Not part of the API. */
@@ -370,6 +388,11 @@ public final class Partition {
         return cutting(() -> lockedFollower(leaderEpoch, () -> replica.restartIfOutOfRange(leaderLogStart)));
     }
 
+    /** Empties the log and restarts it at the tier end, to which the leader has sent this follower. Not part of the API. */
+    public FollowerStep restartFromTier(int leaderEpoch, RestartPoint point) {
+        return cutting(() -> lockedFollower(leaderEpoch, () -> replica.restartFromTier(point)));
+    }
+
     /**
      * Truncates a corrupt log at its first bad batch, if this replica follows {@code leaderId} and no one depends on
      * its records ({@link DamageStep}). Only the fetcher may call this, between a response and the next fetch;
@@ -417,7 +440,7 @@ public final class Partition {
                     : new RecordDeletion.Refused(
                             error,
                             Fencing.message(error, partition()),
-                            log.startOffset(),
+                            tier().logStartOffset(),
                             -1,
                             Fencing.otherLeader(now.view(), localBrokerId),
                             now.view().leaderEpoch());
@@ -425,8 +448,8 @@ public final class Partition {
     }
 
     /**
-     * The lowest log start offset of this leader and the {@code wanted} followers, as their last fetches reported it.
-     * It is -1 if one of them has not fetched yet, and empty unless this replica leads in that epoch. Reads only
+     * The lowest log start offset of this leader and the {@code wanted} followers, as their last fetches reported it,
+     * and of the tier. It is -1 if one of them has not fetched yet or the tier is not open, and empty unless this replica leads in that epoch. Reads only
      * volatile fields.
      */
     public OptionalLong lowestLogStart(int leaderEpoch, IntPredicate wanted) {
@@ -434,7 +457,11 @@ public final class Partition {
         if (!now.view().leadsIn(leaderEpoch)) {
             return OptionalLong.empty();
         }
-        long lowest = log.startOffset();
+        long lowest = tier().isUnopened()
+                ? -1
+                : Math.min(
+                        log.startOffset(),
+                        tier().range().map(TierRange::startOffset).orElse(Long.MAX_VALUE));
         for (Map.Entry<Integer, Long> other : now.logStarts().entrySet()) {
             if (wanted.test(other.getKey())) {
                 lowest = Math.min(lowest, other.getValue());

@@ -188,7 +188,7 @@ final class DelayedFetchTest {
 
     private DelayedFetch.Wait waitOn(int view) {
         return new DelayedFetch.Wait(
-                () -> views[view], PartitionView::servesConsumers, () -> logStartOffset, 4, 0, 10, 1_000);
+                () -> views[view], PartitionView::servesConsumers, () -> logStartOffset > 10, 4, 0, 1_000);
     }
 
     private static PartitionView view(long highWatermarkPosition) {

@@ -325,13 +325,13 @@ final class FetchSessionsTest {
         FetchSession session = open(B, P0);
         session.update(List.of(entry(P0, 10)), List.of());
         session.told(new ReplicaFetch.Result(P0, ErrorCode.NONE, 8, 0, ByteBuffer.allocate(0), null));
-        assertThat(session.isNews(session.tracked(P0), 8, 0)).isFalse();
+        assertThat(session.isNews(session.tracked(P0), 8, 0, 0)).isFalse();
 
         // when
         session.update(List.of(entry(P0, nextFetchOffset)), List.of());
 
         // then
-        assertThat(session.isNews(session.tracked(P0), 8, 0)).isEqualTo(repeated);
+        assertThat(session.isNews(session.tracked(P0), 8, 0, 0)).isEqualTo(repeated);
     }
 
     @Test

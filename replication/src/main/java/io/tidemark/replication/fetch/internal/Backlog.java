@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch.internal;
 
+import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.core.log.Log;
 import io.tidemark.model.Isolation;
 import io.tidemark.replication.TopicIdCheck;
@@ -38,7 +39,13 @@ final class Backlog {
      */
     long bytes(Partition replica, Isolation isolation) {
         PartitionView view = replica.view();
-        return isValid(replica, view) ? readable(replica.log(), view, isolation) : URGENT;
+        if (!isValid(replica, view)) {
+            return URGENT;
+        }
+        if (replica.tier().holds(entry.fetchOffset())) {
+            return replica.tier().prepare(entry.fetchOffset()) ? URGENT : 0;
+        }
+        return readable(replica.log(), view, isolation);
     }
 
     private boolean isValid(Partition replica, PartitionView view) {
@@ -46,15 +53,14 @@ final class Backlog {
         return replica.consumerReads().serves(view, entry)
                 && (entry.currentLeaderEpoch() == -1 || entry.currentLeaderEpoch() == view.leaderEpoch())
                 && !TopicIdCheck.fails(entry.topicId(), replica)
-                && entry.fetchOffset() >= log.startOffset()
+                && entry.fetchOffset() >= replica.tier().logStartOffset()
                 && entry.fetchOffset() <= log.end().offset()
-                && !diverges(log);
+                && !diverges(replica.tier().epochs());
     }
 
-    private boolean diverges(Log log) {
+    private boolean diverges(LeaderEpochs epochs) {
         return entry.lastFetchedEpoch() >= 0
-                && log.epochs()
-                        .endOf(entry.lastFetchedEpoch())
+                && epochs.endOf(entry.lastFetchedEpoch())
                         .filter(end -> end.epoch() < entry.lastFetchedEpoch() || end.endOffset() < entry.fetchOffset())
                         .isPresent();
     }

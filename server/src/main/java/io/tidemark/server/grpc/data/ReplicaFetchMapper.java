@@ -140,7 +140,8 @@ public final class ReplicaFetchMapper {
                 .setError(ErrorCodes.toWire(result.error()))
                 .setHighWatermark(result.highWatermark())
                 .setLogStartOffset(result.logStartOffset())
-                .setReplicatedBound(result.replicatedBound());
+                .setReplicatedBound(result.replicatedBound())
+                .setTierEndOffset(result.tierEndOffset());
         EpochEnd diverging = result.diverging();
         if (diverging != null) {
             wire.setDiverging(
@@ -161,7 +162,8 @@ public final class ReplicaFetchMapper {
                 wire.getLogStartOffset(),
                 batches,
                 diverging,
-                wire.getReplicatedBound());
+                wire.getReplicatedBound(),
+                wire.getTierEndOffset());
     }
 
     private static io.tidemark.wire.v1.TopicPartition toWire(TopicPartition partition) {

@@ -1,0 +1,241 @@
+package io.tidemark.replication.partition;
+
+import io.tidemark.core.log.LeaderEpochs;
+import io.tidemark.core.log.Log;
+import io.tidemark.core.log.internal.LogTiering;
+import io.tidemark.core.log.internal.RestartPoint;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.fetch.FetchEntry;
+import io.tidemark.replication.internal.tier.CatchUp;
+import io.tidemark.replication.internal.tier.RemoteTier;
+import io.tidemark.replication.internal.tier.TierRange;
+import io.tidemark.replication.internal.tier.TierReader;
+import io.tidemark.replication.internal.tier.TierTerm;
+import io.tidemark.replication.internal.tier.TieredEpochs;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one replica knows of its partition's tiered storage, and so where the whole log starts. Any thread may read it; it changes under the
+ * partition's lock. For the modules of a broker: not part of the API.
+ */
+public final class ReplicaTier {
+    private final Log log;
+    private final SafetyRules rules;
+    private long terms;
+    private volatile Known known = Known.UNTIERED;
+    private volatile @Nullable TierTerm term;
+    private volatile @Nullable Attached attached;
+    private volatile boolean isWanted;
+
+    /**
+     * @param generation 0 if the partition is not tiered, or a leader has found its tier purged
+     * @param logStart the log start is at least this. A leader raises it for a trim before a manifest has it
+     * @param range null unless this replica leads and has opened the tier
+     */
+    private record Known(
+            int generation,
+            long logStart,
+            long tierEnd,
+            @Nullable TierRange range) {
+        static final Known UNTIERED = new Known(0, 0, 0, null);
+
+        Known startingAt(long offset) {
+            return new Known(generation, offset, tierEnd, range);
+        }
+    }
+
+    private record Attached(RemoteTier remote, long catchUpBytes) {}
+
+    ReplicaTier(Log log, SafetyRules rules) {
+        this.log = log;
+        this.rules = rules;
+    }
+
+    public boolean isTiered() {
+        return known.generation() > 0;
+    }
+
+    /** The start of the whole log. Until a leader has opened the tier, and at a follower, it may be too low. */
+    public long logStartOffset() {
+        return logStartFor(log.startOffset());
+    }
+
+    /** The confirmed tier end as far as this replica knows it; else 0. */
+    public long endOffset() {
+        return known.tierEnd();
+    }
+
+    /** Roughly what a new replica copies: the local bytes from the tier end on. */
+    public long tailBytes() {
+        long tierEnd = endOffset();
+        return tierEnd > log.startOffset() ? log.bytesBehindEnd(tierEnd) : log.sizeBytes();
+    }
+
+    /** Present at a leader whose tier is open. */
+    public Optional<TierRange> range() {
+        return Optional.ofNullable(known.range());
+    }
+
+    /** Empty unless the replica is tiered and has a role, or waits for one. */
+    public Optional<TierTerm> term() {
+        return Optional.ofNullable(term);
+    }
+
+    /** Whether a request has found the tier not yet open in this term. */
+    public boolean isWanted() {
+        return isWanted;
+    }
+
+    /** The leader epochs of the whole log, as far as they are known. */
+    public LeaderEpochs epochs() {
+        TierRange range = known.range();
+        return range == null ? log.epochs() : new TieredEpochs(range.epochs(), log);
+    }
+
+    /** Whether only the tier can have the offset. */
+    public boolean holds(long offset) {
+        long localStart = log.startOffset();
+        return offset < localStart && offset >= logStartFor(localStart);
+    }
+
+    /** As {@link TierReader#prepare}. */
+    public boolean prepare(long offset) {
+        TierReader reader = reader();
+        return reader != null && reader.prepare(offset);
+    }
+
+    /** Changes whenever a read that has waited for the tier may go on. */
+    public long wakeUps() {
+        TierReader reader = reader();
+        return reader == null ? -1 : reader.wakeUps();
+    }
+
+    /** As {@link RemoteTier#takeRestartPoint}. */
+    public Optional<RestartPoint> takeRestartPoint(long tierEnd) {
+        Attached now = attached;
+        return now == null ? Optional.empty() : now.remote().takeRestartPoint(tierEnd);
+    }
+
+    long logStartFor(long localStart) {
+        Known now = known;
+        if (now.generation() == 0 || !rules.keeps(SafetyRule.LOG_START_OF_TIER)) {
+            return localStart;
+        }
+        return now.range() == null || now.range().hasRecords() ? now.logStart() : Math.max(now.logStart(), localStart);
+    }
+
+    @Nullable
+    TierReader reader() {
+        Attached now = attached;
+        return now == null ? null : now.remote().reader();
+    }
+
+    /** Whether a leader must refuse what needs the log start. That hurries the opening. */
+    boolean isUnopened() {
+        Known now = known;
+        boolean isUnopened = now.generation() > 0 && now.range() == null;
+        if (isUnopened) {
+            isWanted = true;
+        }
+        return isUnopened;
+    }
+
+    /** Whether the tier has the follower's last batch, with its epoch. */
+    boolean confirms(FetchEntry entry) {
+        TierRange range = known.range();
+        long last = entry.fetchOffset() - 1;
+        return range != null
+                && last >= range.startOffset()
+                && last < range.endOffset()
+                && epochs().epochAt(last) == entry.lastFetchedEpoch();
+    }
+
+    CatchUp catchUp(FetchEntry entry, boolean isMember, boolean isUnverified) {
+        TierRange range = known.range();
+        Attached now = attached;
+        long offset = entry.fetchOffset();
+        boolean isFarBehind = range != null
+                && now != null
+                && offset < range.endOffset()
+                && log.bytesBehindEnd(offset) - log.bytesBehindEnd(range.endOffset()) > now.catchUpBytes();
+        long localStart = log.startOffset();
+        CatchUp way = CatchUp.decide(
+                new CatchUp.Position(offset, entry.lastFetchedEpoch(), isMember, isUnverified, isFarBehind),
+                logStartFor(localStart),
+                localStart,
+                range,
+                now != null && now.remote().isStoreUp());
+        if (way == CatchUp.WAIT) {
+            isWanted = true;
+        }
+        return way;
+    }
+
+    /** Whether a leader with this state may lack tiered records, and so must open the tier before it serves (R4, R8). */
+    boolean mustWait(PartitionState state) {
+        boolean mayLack =
+                log.end().lastEpoch() < state.tier().lossEpoch() && rules.keeps(SafetyRule.LOSS_WAITS_FOR_TIER);
+        return state.tier().isTiered() && (mayLack || !rules.keeps(SafetyRule.ONLY_LOSS_WAITS));
+    }
+
+    /** A role begins. What is known of the same generation stays true. */
+    void begin(PartitionState state, boolean isLeader) {
+        end();
+        int generation = state.tier().generation();
+        if (generation != known.generation()) {
+            know(new Known(generation, 0, 0, null));
+        }
+        term = generation == 0 ? null : new TierTerm(++terms, generation, state.leaderEpoch(), isLeader);
+    }
+
+    void end() {
+        if (term != null) {
+            term = null;
+            attached = null;
+            isWanted = false;
+            know(new Known(known.generation(), known.logStart(), known.tierEnd(), null));
+        }
+    }
+
+    void attach(RemoteTier remote, long catchUpBytes) {
+        attached = new Attached(remote, catchUpBytes);
+    }
+
+    void onConfirmed(TierRange range) {
+        know(new Known(known.generation(), Math.max(logStartOffset(), range.startOffset()), range.endOffset(), range));
+    }
+
+    void onPurged() {
+        known = Known.UNTIERED;
+        log.tiering().evictBelow(LogTiering.NO_TIER);
+    }
+
+    /** The local log starts at the offset or above, because the records below it are deleted rather than evicted. */
+    void onDeletedBelow(long offset) {
+        if (isTiered() && offset > known.logStart()) {
+            known = known.startingAt(offset);
+        }
+    }
+
+    void onLeadersTierEnd(long tierEnd) {
+        if (isTiered() && tierEnd > known.tierEnd()) {
+            know(new Known(known.generation(), known.logStart(), tierEnd, null));
+        }
+    }
+
+    /** A trim that no manifest has may have been one of the records that the log has lost now. */
+    void onTruncated() {
+        if (isTiered()) {
+            known = known.startingAt(0);
+        }
+    }
+
+    private void know(Known next) {
+        known = next;
+        TierRange range = next.range();
+        log.tiering().evictBelow(range == null || range.hasRecords() ? next.tierEnd() : LogTiering.EMPTY_TIER);
+    }
+}

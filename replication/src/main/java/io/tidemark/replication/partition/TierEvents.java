@@ -1,0 +1,103 @@
+package io.tidemark.replication.partition;
+
+import io.tidemark.core.log.Log;
+import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.log.internal.RestartPoint;
+import io.tidemark.replication.internal.tier.Continuity;
+import io.tidemark.replication.internal.tier.RemoteTier;
+import io.tidemark.replication.internal.tier.TierRange;
+import io.tidemark.replication.internal.tier.TierTerm;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What tiered storage tells one replica. Thread-safe: each event runs under the partition's lock, and has no effect once its term has
+ * ended. The caller signals the waiting requests afterwards. Not part of the API.
+ */
+public final class TierEvents {
+    private final Log log;
+    private final LocalReplicaState replica;
+    private final Lock lock;
+
+    /** The partition's lock. */
+    interface Lock {
+        <T> T call(Supplier<T> step);
+    }
+
+    /**
+     * What an opening did.
+     *
+     * @param contradiction why the log does not continue the tier, which then stays unopened; empty if it does
+     */
+    public record Opened(String contradiction, Advance advance) {}
+
+    TierEvents(Log log, LocalReplicaState replica, Lock lock) {
+        this.log = log;
+        this.replica = replica;
+        this.lock = lock;
+    }
+
+    /** @param catchUpBytes a follower that lacks more tiered bytes is sent to the tier end */
+    public void attach(TierTerm term, RemoteTier remote, long catchUpBytes) {
+        runIn(term, () -> replica.tier().attach(remote, catchUpBytes));
+    }
+
+    /** The leader has confirmed its first manifest. One that has waited for this restarts its log if it must, and begins to serve. */
+    public Optional<Opened> onOpened(TierTerm term, TierRange range, RestartPoint end, long nowNs, long wallMs) {
+        return callIn(term, () -> {
+            if (!fit(term, end)) {
+                String reason = "the tier ends at offset " + end.offset() + " in leader epoch " + end.lastEpoch()
+                        + ", which the log with offsets " + log.startOffset() + ".."
+                        + log.end().offset() + " and epochs " + log.epochs().entries() + " does not continue";
+                return new Opened(reason, replica.unmoved());
+            }
+            confirm(range);
+            // No producer is served before these markers: its next transaction would continue the open one.
+            return new Opened(
+                    "", replica.serve(nowNs, () -> log.tiering().endTransactions(end, wallMs, term.leaderEpoch())));
+        });
+    }
+
+    /** Also to be repeated while the local log starts below the range: it cannot pass the high watermark. */
+    public void onConfirmed(TierTerm term, TierRange range) {
+        runIn(term, () -> confirm(range));
+    }
+
+    /** The leader has found its generation purged, and goes on without a tier. */
+    public Optional<Advance> onPurged(TierTerm term, long nowNs) {
+        return callIn(term, () -> {
+            replica.tier().onPurged();
+            return replica.serve(nowNs, () -> {});
+        });
+    }
+
+    private boolean fit(TierTerm term, RestartPoint end) {
+        LeaderRole leader = replica.leader();
+        LogEnd elected = leader == null ? log.end() : leader.epochStart();
+        Continuity continuity = Continuity.of(log.startOffset(), elected, log.epochs(), end);
+        if (leader != null || continuity == Continuity.CONTINUES) {
+            return continuity != Continuity.DIFFERS;
+        }
+        if (end.lastEpoch() > term.leaderEpoch()) {
+            return false;
+        }
+        replica.restartAt(end);
+        return true;
+    }
+
+    private void confirm(TierRange range) {
+        replica.tier().onConfirmed(range);
+        log.advanceStartOffset(range.startOffset());
+    }
+
+    private void runIn(TierTerm term, Runnable step) {
+        var unused = callIn(term, () -> {
+            step.run();
+            return step;
+        });
+    }
+
+    private <T> Optional<T> callIn(TierTerm term, Supplier<T> step) {
+        return lock.call(() -> replica.tier().term().filter(term::equals).map(current -> step.get()));
+    }
+}
