@@ -19,6 +19,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.mapping..",
             "io.tidemark.core..",
             "io.tidemark.replication..",
+            "io.tidemark.tiering..",
             "io.tidemark.coordination..",
             "io.tidemark.groups..",
             "io.tidemark.txn..",

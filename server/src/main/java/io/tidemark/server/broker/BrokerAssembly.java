@@ -37,6 +37,7 @@ public final class BrokerAssembly {
     private final Transport.Peers peers;
     private final ClockMonitor clockMonitor;
     private final Replicas replicas;
+    private final Tiering tiering;
     private final Groups groups;
     private final Transactions transactions;
     private final ControllerCommands commands;
@@ -63,6 +64,7 @@ public final class BrokerAssembly {
                 "peer connections", () -> context.transport().connect(epoch, controller), Transport.Peers::close);
         clockMonitor = steps.start("clock monitor", this::monitorClock, ClockMonitor::close);
         replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
+        tiering = steps.start("tiered storage", this::startTiering, Tiering::close);
         groups = steps.start(
                 "group coordinator", () -> new Groups(context, replicas, peers, missingTopics), Groups::close);
         transactions = steps.start(
@@ -96,6 +98,10 @@ public final class BrokerAssembly {
         peerFailures = new PeerFailureListener(
                 peers.probe(), environment.scheduler(), environment.clock(), context.metadata());
         watchdog = new HealthWatchdog(context, readiness);
+    }
+
+    private Tiering startTiering() {
+        return new Tiering(context, identity.clusterId(), replicas.replication());
     }
 
     private ClockMonitor monitorClock() {
@@ -216,6 +222,10 @@ public final class BrokerAssembly {
 
     public ReplicationAssembly replication() {
         return replicas.replication();
+    }
+
+    public Tiering tiering() {
+        return tiering;
     }
 
     public ProducerIds producerIds() {

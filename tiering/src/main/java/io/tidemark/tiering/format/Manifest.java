@@ -61,7 +61,13 @@ public record Manifest(
 
     /** The leader epoch of the last batch, or -1. */
     public int lastEpoch() {
-        return epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1).epoch();
+        return epochAt(endOffset - 1);
+    }
+
+    /** The leader epoch of the batch at a tiered offset; -1 below the first. */
+    public int epochAt(long offset) {
+        int later = Offsets.firstEndingAbove(epochs, EpochStart::startOffset, offset);
+        return later == 0 ? -1 : epochs.get(later - 1).epoch();
     }
 
     public ByteBuffer encode(TierKeys keys) {

@@ -45,6 +45,11 @@ public record Trailer(
         return Offsets.firstEndingAbove(blocks, Block::endOffset, offset);
     }
 
+    /** The state of the log at the part's end. */
+    public RestartPoint restartPoint(long endOffset, int lastEpoch) {
+        return new RestartPoint(endOffset, lastEpoch, producers.asReadOnlyByteBuffer(), open);
+    }
+
     public ByteBuffer encode() {
         TrailerObject.Builder object = TrailerObject.newBuilder().setProducers(producers);
         blocks.forEach(block -> object.addBlocks(BlockEntry.newBuilder()

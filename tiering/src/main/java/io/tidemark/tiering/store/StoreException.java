@@ -46,6 +46,11 @@ public final class StoreException extends RuntimeException {
         return kind;
     }
 
+    /** Whether a future has failed for a reason that leaves the store's other objects usable. */
+    public static boolean isAboutOneObject(Throwable failure) {
+        return in(failure).filter(found -> found.kind.isAboutOneObject()).isPresent();
+    }
+
     /** The exception that failed a future; empty if it is of another class, which is a bug. */
     public static Optional<StoreException> in(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

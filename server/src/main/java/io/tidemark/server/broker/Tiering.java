@@ -1,0 +1,70 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.model.TopicId;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.tiering.TierEnvironment;
+import io.tidemark.tiering.TieredReplicas;
+import io.tidemark.tiering.format.Manifest;
+import io.tidemark.tiering.read.CachedReaders;
+import io.tidemark.tiering.store.Bucket;
+import java.util.Optional;
+
+/** The tiered storage of a broker, bound to its replicas and its store. */
+public final class Tiering {
+    private final BrokerContext context;
+    private final String clusterId;
+    private final TieredReplicas replicas;
+
+    Tiering(BrokerContext context, String clusterId, ReplicationAssembly replication) {
+        BrokerEnvironment environment = context.environment();
+        this.context = context;
+        this.clusterId = clusterId;
+        this.replicas = new TieredReplicas(
+                () -> environment(replication),
+                scheduler -> new CachedReaders(
+                        bucket().reads(),
+                        environment.tierSettings(),
+                        environment.clock(),
+                        scheduler,
+                        environment.taskFailures(),
+                        environment.registry()));
+        replication.replicas().listenToRoles(replicas::onRole);
+    }
+
+    public Bucket bucket() {
+        return context.environment().bucket().orElseThrow();
+    }
+
+    public TieredReplicas replicas() {
+        return replicas;
+    }
+
+    void close() {
+        replicas.close();
+    }
+
+    private TierEnvironment environment(ReplicationAssembly replication) {
+        BrokerEnvironment environment = context.environment();
+        return new TierEnvironment(
+                bucket(),
+                () -> true,
+                environment.tierSettings(),
+                this::describe,
+                replication.local(),
+                replication.disks(),
+                environment.readBuffers(),
+                environment.clock(),
+                environment.loops(),
+                environment.randomness("tiering"),
+                environment.taskFailures(),
+                environment.rules());
+    }
+
+    private Optional<Manifest.Source> describe(TopicId id) {
+        return context.metadata()
+                .view()
+                .topic(id)
+                .map(topic -> new Manifest.Source(
+                        clusterId, topic.name(), topic.partitions().size(), topic.configs()));
+    }
+}

@@ -1,0 +1,116 @@
+package io.tidemark.tiering.write;
+
+import io.tidemark.tiering.format.DataName;
+import io.tidemark.tiering.format.Extent;
+import io.tidemark.tiering.format.Manifest;
+import io.tidemark.tiering.format.TierKeys;
+import io.tidemark.tiering.format.TierObjects;
+import io.tidemark.tiering.store.ObjectStore;
+import io.tidemark.tiering.store.StoreException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** One pass that lists a partition's objects and deletes the {@link Garbage}. It holds one listing and one page at a time. */
+final class Sweep {
+    /** Enough for what one commit drops from the front, so that the usual listing is short. */
+    private static final int FIRST_LIST_LIMIT = 16;
+
+    private static final int DELETES_AT_ONCE = 8;
+
+    private final ObjectStore store;
+    private final TierKeys keys;
+    private final TierObjects objects;
+    private final Garbage garbage;
+
+    /** How much a sweep looks at; each includes the ones before it. */
+    enum Scope {
+        /** Claims and manifests. */
+        META,
+        /** What was dropped from the front. */
+        FRONT,
+        /** What an earlier writer has put after its last manifest. */
+        ENDS,
+        ALL
+    }
+
+    Sweep(ObjectStore store, TierKeys keys, Garbage garbage) {
+        this.store = store;
+        this.keys = keys;
+        this.objects = new TierObjects(store, keys);
+        this.garbage = garbage;
+    }
+
+    CompletableFuture<Void> run(Scope scope) {
+        return objects.metaNames()
+                .thenCompose(names ->
+                        delete(names.stream().filter(garbage::has).map(keys::of).toList()))
+                .thenCompose(done -> sweepData(scope));
+    }
+
+    private CompletableFuture<Void> sweepData(Scope scope) {
+        Manifest tier = garbage.confirmed();
+        return switch (scope) {
+            case META -> CompletableFuture.completedFuture(null);
+            case FRONT -> sweep("", tier.startOffset(), FIRST_LIST_LIMIT);
+            case ENDS ->
+                sweepData(Scope.FRONT)
+                        .thenCompose(done ->
+                                sweep(keys.beforeData(tier.endOffset()), Long.MAX_VALUE, TierObjects.LIST_LIMIT));
+            case ALL -> sweep("", Long.MAX_VALUE, TierObjects.LIST_LIMIT);
+        };
+    }
+
+    /** The data after a key whose base offset is not above {@code lastBase}. */
+    private CompletableFuture<Void> sweep(String after, long lastBase, int limit) {
+        return store.list(keys.dataPrefix(), after, limit).thenCompose(listed -> {
+            List<DataName> names = keys.dataNames(listed);
+            boolean hasMore = listed.size() == limit && names.stream().allMatch(name -> name.baseOffset() <= lastBase);
+            CompletableFuture<Void> deleted = deleteUnnamed(names.stream()
+                    .filter(name -> name.baseOffset() <= lastBase && garbage.mayHave(name))
+                    .toList());
+            return hasMore
+                    ? deleted.thenCompose(done -> sweep(listed.get(limit - 1), lastBase, TierObjects.LIST_LIMIT))
+                    : deleted;
+        });
+    }
+
+    private CompletableFuture<Void> deleteUnnamed(List<DataName> suspects) {
+        Map<Optional<Extent>, List<DataName>> byPage = new LinkedHashMap<>();
+        suspects.forEach(name -> byPage.computeIfAbsent(garbage.listing(name), page -> new ArrayList<>())
+                .add(name));
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (Map.Entry<Optional<Extent>, List<DataName>> group : byPage.entrySet()) {
+            all = all.thenCompose(done -> unnamed(group.getKey(), group.getValue()))
+                    .thenCompose(names -> delete(names.stream().map(keys::of).toList()));
+        }
+        return all;
+    }
+
+    /** A page that cannot be read may name all of them. */
+    private CompletableFuture<List<DataName>> unnamed(Optional<Extent> page, List<DataName> names) {
+        if (page.isEmpty()) {
+            return CompletableFuture.completedFuture(names);
+        }
+        return objects.page(page.get())
+                .thenApply(loaded -> names.stream()
+                        .filter(name -> !Garbage.names(loaded.parts(), name))
+                        .toList())
+                .exceptionallyCompose(failure -> StoreException.isAboutOneObject(failure)
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Void> delete(List<String> doomed) {
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < doomed.size(); from += DELETES_AT_ONCE) {
+            List<String> some = doomed.subList(from, Math.min(doomed.size(), from + DELETES_AT_ONCE));
+            all = all.thenCompose(
+                    done -> LoopedStore.all(some.stream().map(store::delete).toList()));
+        }
+        return all;
+    }
+}
