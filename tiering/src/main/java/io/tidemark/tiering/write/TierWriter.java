@@ -103,7 +103,8 @@ public final class TierWriter implements ManifestSource {
 
     @Override
     public boolean confirmsLoss(Manifest manifest, Extent missing) {
-        return manifest == forOffset(0) && losses.confirms(manifest, missing);
+        Commit last = confirmed;
+        return last != null && last.manifest().name().equals(manifest.name()) && losses.confirms(manifest, missing);
     }
 
     /** Begins what is due. */
