@@ -12,6 +12,7 @@ import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class ClusterFixture {
     private SafetyRules rules = SafetyRules.ALL;
     private ClusterState state;
     private long lastEpoch = 100;
+    private long wallMs;
 
     private ClusterFixture(ClusterState state) {
         this.state = state;
@@ -67,6 +69,24 @@ final class ClusterFixture {
         return cluster;
     }
 
+    /** As {@link #ofBrokers}, with a store on each and the latest storage format. */
+    static ClusterFixture ofBrokersWithStores(int count) {
+        ClusterFixture cluster = ofBrokers(count);
+        cluster.nodes.replaceAll((id, node) -> node.withStore(true).withMaxFormat(StorageFormat.LATEST));
+        cluster.brokersChanged();
+        cluster.state = cluster.state.withFormat(VersionedFormat.unread(StorageFormat.LATEST));
+        return cluster;
+    }
+
+    void timeIs(long nowMs) {
+        wallMs = nowMs;
+    }
+
+    /** As if a controller had loaded this. */
+    void replaceState(ClusterState loaded) {
+        state = loaded;
+    }
+
     /** From now on decisions are made without these rules; what the rules promise is not checked then. */
     ClusterFixture without(SafetyRule... waived) {
         rules = SafetyRules.without(waived);
@@ -74,7 +94,7 @@ final class ClusterFixture {
     }
 
     Decision on(ClusterEvent event) {
-        Decision decision = new ClusterMachine(settings().withRules(rules)).decide(state, event);
+        Decision decision = new ClusterMachine(settings().withRules(rules)).decide(state, event, wallMs);
         if (rules.equals(SafetyRules.ALL)) {
             DecisionChecks.check(state, decision);
         }
@@ -98,7 +118,8 @@ final class ClusterFixture {
     BrokerRegistration registration(int id, long nonce, long continues) {
         Endpoint endpoint = new Endpoint("broker-" + id, 9_000);
         return new BrokerRegistration(
-                id, ++lastEpoch, nonce, endpoint, endpoint, endpoint, "", List.of("dir-" + id), continues);
+                        id, ++lastEpoch, nonce, endpoint, endpoint, endpoint, "", List.of("dir-" + id), continues)
+                .withMaxFormat(state.format().format());
     }
 
     Decision brokersChanged() {
@@ -167,6 +188,8 @@ final class ClusterFixture {
                         state.deletions().values().stream().map(Deletion::topic).toList(),
                         state.producerIds())
                 .withPolicy(state.storedPolicy())
+                .withFormat(state.format())
+                .withPurges(state.purges().values())
                 .withPendingDeletions(state.pendingDeletions().values())
                 .withReassignments(state.reassignments().values());
     }
@@ -186,7 +209,7 @@ final class ClusterFixture {
         writes.subList(count, writes.size()).clear();
         StoreModel store = new StoreModel();
         writes.forEach(store::apply);
-        state = store.load(state.controllerEpoch() + 1);
+        state = store.load(state.controllerEpoch() + 1).withFormat(state.format());
     }
 
     /** Removes a node without telling the controller. */

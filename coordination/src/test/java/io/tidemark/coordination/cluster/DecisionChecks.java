@@ -67,7 +67,7 @@ final class DecisionChecks {
         VersionedState old = Objects.requireNonNull(before.partition(now.partition()));
         assertThat(put.expectedVersion()).isEqualTo(old.version());
         assertThat(next.partition(now.partition())).isEqualTo(new VersionedState(now, old.version() + 1));
-        assertThat(now.partitionEpoch()).isEqualTo(old.state().partitionEpoch() + 1);
+        checkEpochs(old.state(), now);
         assertThat(now.controllerEpoch()).isEqualTo(before.controllerEpoch());
         checkReplicas(before, old.state(), now);
         assertThat(now.isr()).isNotEmpty();
@@ -75,6 +75,18 @@ final class DecisionChecks {
         assertThat(now.isrIds()).doesNotHaveDuplicates();
         checkLeader(next, old.state(), now);
         checkEligible(old.state(), now, decision.notices());
+    }
+
+    /** Only a change of the generation skips epochs; the tier state changes only with the leader epoch. */
+    private static void checkEpochs(PartitionState old, PartitionState now) {
+        if (now.tier().generation() == old.tier().generation()) {
+            assertThat(now.partitionEpoch()).isEqualTo(old.partitionEpoch() + 1);
+        } else {
+            assertThat(now.partitionEpoch()).isGreaterThan(old.partitionEpoch());
+        }
+        if (!now.tier().equals(old.tier())) {
+            assertThat(now.leaderEpoch()).isGreaterThan(old.leaderEpoch());
+        }
     }
 
     /** I21: replicas change by an open move alone, and the origin's go only when all of the target are in sync. */

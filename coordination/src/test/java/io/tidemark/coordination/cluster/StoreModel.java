@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -15,12 +16,14 @@ final class StoreModel {
     private final SortedMap<String, Topic> deleting = new TreeMap<>();
     private final SortedMap<String, Reassignment> reassignments = new TreeMap<>();
     private final SortedMap<TopicId, PendingDeletion> pendingDeletions = new TreeMap<>();
+    private final SortedMap<TopicId, TierPurge> purges = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
 
     ClusterState load(int controllerEpoch) {
         return ClusterState.loaded(
                         controllerEpoch, incarnations.values(), topics.values(), deleting.values(), producerIds)
                 .withPendingDeletions(pendingDeletions.values())
+                .withPurges(purges.values())
                 .withReassignments(reassignments.values());
     }
 
@@ -75,6 +78,16 @@ final class StoreModel {
             assertThat(put.expectedVersion()).isEqualTo(producerIds.version());
             assertThat(put.firstId()).isEqualTo(producerIds.nextId());
             producerIds = new NextProducerIds(put.nextId(), put.expectedVersion() + 1);
+        } else {
+            applyToPurges(write);
+        }
+    }
+
+    private void applyToPurges(StateWrite write) {
+        if (write instanceof StateWrite.CreatePurge create) {
+            assertThat(purges.put(create.purge().topicId(), create.purge())).isNull();
+        } else if (write instanceof StateWrite.RemovePurge remove) {
+            assertThat(purges.remove(remove.purge().topicId())).isEqualTo(remove.purge());
         }
     }
 
