@@ -85,6 +85,9 @@ public final class ControllerLoop implements ControllerElection.Listener {
             return StorageFormat.FIRST;
         }
 
+        /** Called after each committed decision that leaves {@linkplain ClusterState#purges purges} to carry out. */
+        default void purgesPending() {}
+
         /** Called when a decision changes leaders. The returned task runs if and when the decision is committed. */
         default Runnable electing() {
             return () -> {};
@@ -303,7 +306,10 @@ public final class ControllerLoop implements ControllerElection.Listener {
 
     private void begin(Mandate mandate, StateStore store, ClusterState state, Runnable onOver) {
         Term begun = new Term(
-                ports, new Term.Office(mandate, machine, onOver, this::noticed, listener::electing), store, state);
+                ports,
+                new Term.Office(mandate, machine, onOver, this::noticed, listener::electing, listener::purgesPending),
+                store,
+                state);
         term = begun;
         FailureDetection detection = ports.detection();
         deadBrokers = detection == null ? null : new DeadBrokers(ports, detection, mandate, begun, pace);

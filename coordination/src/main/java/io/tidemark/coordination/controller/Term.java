@@ -44,6 +44,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
     private final Runnable onOver;
     private final Consumer<Notice> onNotice;
     private final Supplier<Runnable> electing;
+    private final Runnable onPurges;
 
     /** The latest decided state, on which the next event is decided. */
     private ClusterState decided;
@@ -73,7 +74,8 @@ final class Term implements UpdateSource, Pushes.Outcome {
             ClusterMachine machine,
             Runnable onOver,
             Consumer<Notice> onNotice,
-            Supplier<Runnable> electing) {}
+            Supplier<Runnable> electing,
+            Runnable onPurges) {}
 
     Term(ControllerPorts ports, Office office, StateStore store, ClusterState loaded) {
         this.ports = ports;
@@ -82,6 +84,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         this.onOver = office.onOver();
         this.onNotice = office.onNotice();
         this.electing = office.electing();
+        this.onPurges = office.onPurges();
         this.store = store;
         this.decided = loaded;
         this.committed = loaded;
@@ -189,6 +192,9 @@ final class Term implements UpdateSource, Pushes.Outcome {
             updates = new SharedUpdates(committed, ports.brokerId());
             decision.notices().forEach(onNotice);
             decision.commands().forEach(runner::run);
+            if (!committed.isStarting() && !committed.purges().isEmpty()) {
+                onPurges.run();
+            }
         }
     }
 

@@ -25,6 +25,7 @@ final class ControllerCandidate implements ControllerLoop.Listener {
     private final IsrProposals proposals;
     private final Runnable capacityReached;
     private final ControllerLoop loop;
+    private final TierPurger purger;
 
     ControllerCandidate(BrokerContext context, BrokerAssembly broker, Transport.Peers peers, Endpoint peerEndpoint) {
         BrokerConfig config = context.config();
@@ -54,6 +55,10 @@ final class ControllerCandidate implements ControllerLoop.Listener {
                 .withChrootBytes(context.zooKeeper().chrootBytes())
                 .withLog(config.log());
         loop = new ControllerLoop(ports, settings, this);
+        purger = new TierPurger(
+                ports.loop(),
+                new PurgerPorts(
+                        loop, broker.tiering().replicas(), environment.bucket().isPresent()));
         broker.controller().bind(loop);
         CapacityMeters.ofCluster(environment.registry(), loop::state);
         broker.afterClockCheck(loop::start);
@@ -102,6 +107,11 @@ final class ControllerCandidate implements ControllerLoop.Listener {
             capacityReached.run();
         }
         context.observer().noticed(notice);
+    }
+
+    @Override
+    public void purgesPending() {
+        purger.advance();
     }
 
     @Override

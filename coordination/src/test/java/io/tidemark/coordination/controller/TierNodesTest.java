@@ -1,0 +1,145 @@
+package io.tidemark.coordination.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.coordination.cluster.Answer;
+import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.ClusterState;
+import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.coordination.zookeeper.ManualZkSession;
+import io.tidemark.coordination.zookeeper.ZkCodec;
+import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TierPurge;
+import io.tidemark.model.TierState;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tier states and purges on their way through ZooKeeper to the next controller. */
+final class TierNodesTest {
+    private static final TopicId ID = new TopicId(7, 7);
+    private static final String FIRST_STATE = ZkPaths.partitionState(new TopicPartition("t", 0));
+
+    private final ManualZkSession.Ensemble ensemble = new ManualZkSession.Ensemble();
+    private final ManualScheduler scheduler = new ManualScheduler(new ManualClock(0, 0));
+    private final long anybody = ControllerProcess.makeCluster(ensemble);
+    private int wakeUps;
+    private final ControllerProcess process = new ControllerProcess(1, ensemble, scheduler, null) {
+        @Override
+        public int storageFormat() {
+            return StorageFormat.LATEST;
+        }
+
+        @Override
+        public void purgesPending() {
+            wakeUps++;
+        }
+    };
+
+    @BeforeEach
+    void start() {
+        Endpoint address = ControllerProcess.address(8);
+        BrokerRegistration broker = new BrokerRegistration(8, -1, 1, address, address, address, "", List.of("d"), -1)
+                .withMaxFormat(StorageFormat.LATEST)
+                .withStore(true);
+        ensemble.tree().create(anybody, ZkPaths.broker(8), ZkCodec.encodeBroker(broker), CreateMode.EPHEMERAL);
+        process.session.connect();
+        process.controller.start();
+        settle();
+    }
+
+    @Test
+    void shouldTierATopicOfSeveralRequestsAndLeaveItsPurgeToTheNextController() {
+        create(1_200);
+        assertThat(text(FIRST_STATE)).doesNotContain("tier");
+
+        alter(Map.of("remote.storage.enable", "true"));
+        failOver();
+        assertThat(text(FIRST_STATE)).endsWith("\"tier\":{\"generation\":1,\"lossEpoch\":-1}}");
+        assertThat(Objects.requireNonNull(state().topics().get("t"))
+                        .partitions()
+                        .values())
+                .hasSize(1_200)
+                .allMatch(each -> each.state().tier().equals(new TierState(1, -1)));
+        assertThat(wakeUps).isZero();
+
+        ask(token -> new ClusterEvent.TopicDeletionRequested(token, "t"));
+        TierPurge purge = Objects.requireNonNull(state().purges().get(ID));
+        wakeUps = 0;
+        failOver();
+        assertThat(purge.partitions()).isEqualTo(1_200);
+        assertThat(state().purges().values()).containsExactly(purge);
+        assertThat(wakeUps).isPositive();
+
+        ask(token -> new ClusterEvent.TierPurged(token, purge));
+        failOver();
+        assertThat(state().purges()).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveATieredTopicAloneWhosePurgeIsUnreadable() {
+        create(1);
+        alter(Map.of("remote.storage.enable", "true"));
+        ensemble.tree().create(anybody, ZkPaths.purge(ID.toString()), "{\"version\":\"next\"}", CreateMode.PERSISTENT);
+
+        failOver();
+
+        assertThat(ask(token -> new ClusterEvent.TopicDeletionRequested(token, "t")))
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.message()).contains(".tier cannot be read"));
+    }
+
+    private void create(int partitions) {
+        ask(token -> new ClusterEvent.TopicCreationRequested(
+                token, new TopicSpec("t", partitions, 1, new TreeMap<>()), ID, 0));
+    }
+
+    private void alter(Map<String, String> settings) {
+        assertThat(ask(token -> new ClusterEvent.TopicConfigsRequested(token, "t", new TreeMap<>(settings))))
+                .isInstanceOf(Answer.TopicConfigs.class);
+    }
+
+    private void failOver() {
+        int epoch = state().controllerEpoch();
+        ask(token -> new ClusterEvent.ResignationRequested(token, epoch));
+        assertThat(state().controllerEpoch()).isGreaterThan(epoch);
+    }
+
+    private ClusterState state() {
+        return process.controller.state().orElseThrow();
+    }
+
+    private String text(String path) {
+        return Objects.requireNonNull(ensemble.tree().contents().get(path));
+    }
+
+    private Answer ask(LongFunction<ClusterEvent.Request> request) {
+        List<Answer> answers = new ArrayList<>();
+        process.controller.request(request, answers::add);
+        settle();
+        return answers.get(0);
+    }
+
+    private void settle() {
+        for (int i = 0; i < 10; i++) {
+            process.loops.runAll();
+            scheduler.advance(Duration.ofSeconds(1));
+        }
+        process.loops.runAll();
+    }
+}
