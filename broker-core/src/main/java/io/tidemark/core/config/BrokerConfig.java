@@ -82,14 +82,15 @@ public final class BrokerConfig {
                     + unresponsiveTimeout().toMillis());
         }
         if (errors.isEmpty()) {
-            checkSecurity(errors);
+            checkGroupsOfKeys(errors);
         }
     }
 
-    private void checkSecurity(List<String> errors) {
+    private void checkGroupsOfKeys(List<String> errors) {
         try {
             KafkaKeys.read(config, security());
             sasl();
+            remote();
         } catch (IllegalArgumentException e) {
             errors.add(String.valueOf(e.getMessage()));
         }
@@ -177,6 +178,11 @@ public final class BrokerConfig {
     /** The transaction coordinator. */
     public TransactionsConfig transactions() {
         return TransactionKeys.read(config);
+    }
+
+    /** The store of tiered topics. */
+    public RemoteConfig remote() {
+        return RemoteKeys.read(config);
     }
 
     /** The audit log. */

@@ -328,6 +328,7 @@ final class BrokerKeys {
                     FILE_FAULTS,
                     HOLD_UNFORCED_WRITES))
             .with(TopicKeys.brokerKeys())
+            .with(RemoteKeys.ALL)
             .with(SaslKeys.ALL);
 
     private BrokerKeys() {}

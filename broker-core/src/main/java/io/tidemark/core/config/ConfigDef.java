@@ -13,6 +13,15 @@ public final class ConfigDef {
     private final Map<String, ConfigKey<?>> keys = new TreeMap<>();
     private final List<String> otherNames;
 
+    /** A wrong value that may hold a secret. */
+    static final class UnquotedValue extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        UnquotedValue(String expected) {
+            super(expected);
+        }
+    }
+
     ConfigDef(List<ConfigKey<?>> keys) {
         this(keys, List.of());
     }
@@ -89,6 +98,8 @@ public final class ConfigDef {
     private static void parseValue(ConfigKey<?> key, String text, Map<String, Object> values, List<String> errors) {
         try {
             values.put(key.name(), key.parse(text));
+        } catch (UnquotedValue e) {
+            errors.add("\"" + key.name() + "\" is not valid: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             errors.add("\"" + key.name() + "\" is \"" + text + "\": " + e.getMessage()
                     + Quantities.hint(key.name(), text));

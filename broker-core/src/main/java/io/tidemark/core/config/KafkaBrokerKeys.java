@@ -52,7 +52,8 @@ final class KafkaBrokerKeys {
 
     private static final String KRAFT = "there is no KRaft mode; use zookeeper.connect";
     private static final String ACLS = "use acl.enable=true and \"tidemark acl\"";
-    private static final String NO_TIERS = "there is no tiered storage";
+    private static final String OWN_TIERS =
+            "tiered storage is built in and sizes itself; remote.store.url names its store";
     private static final Map<String, Rule> RULES = new LinkedHashMap<>();
 
     static {
@@ -82,7 +83,7 @@ final class KafkaBrokerKeys {
         refused("true", "use log.cleaner.threads=0", "log.cleaner.enable");
         refused("0*[1-9].*", "use a firewall to admit only some addresses", "max.connections.per.ip");
         refused("", "plug-ins cannot decide quotas; set them with \"tidemark quota\"", "client.quota.callback.class");
-        refused("false", NO_TIERS, "remote.log.storage.system.enable confluent.tier.enable");
+        refused("false", OWN_TIERS, "confluent.tier.enable");
         refused("", KRAFT, """
                 process.roles controller.quorum.voters controller.quorum.bootstrap.servers""");
         refused("false", KRAFT, "zookeeper.metadata.migration.enable");
@@ -185,16 +186,16 @@ final class KafkaBrokerKeys {
                 group.share.session.timeout.ms group.share.min.session.timeout.ms group.share.max.session.timeout.ms
                 group.share.record.lock.duration.ms group.share.min.record.lock.duration.ms group.share.max.record.lock.duration.ms
                 group.share.partition.max.record.locks""");
-        ignored(NO_TIERS, """
+        ignored(OWN_TIERS, """
                 remote.fetch.max.wait.ms remote.log.index.file.cache.total.size.bytes
                 remote.log.manager.copier.thread.pool.size remote.log.manager.expiration.thread.pool.size
-                remote.log.manager.thread.pool.size remote.log.manager.copy.max.bytes.per.second remote.log.manager.copy.quota.window.num
-                remote.log.manager.copy.quota.window.size.seconds remote.log.manager.fetch.max.bytes.per.second
+                remote.log.manager.thread.pool.size remote.log.manager.copy.quota.window.num
+                remote.log.manager.copy.quota.window.size.seconds
                 remote.log.manager.fetch.quota.window.num remote.log.manager.fetch.quota.window.size.seconds
                 remote.log.manager.task.interval.ms remote.log.manager.task.retry.backoff.ms remote.log.manager.task.retry.backoff.max.ms
                 remote.log.manager.task.retry.jitter remote.log.metadata.custom.metadata.max.bytes remote.log.metadata.manager.class.name
                 remote.log.metadata.manager.class.path remote.log.metadata.manager.impl.prefix remote.log.metadata.manager.listener.name
-                remote.log.reader.max.pending.tasks remote.log.reader.threads remote.log.storage.manager.class.name
+                remote.log.reader.max.pending.tasks remote.log.storage.manager.class.name
                 remote.log.storage.manager.class.path remote.log.storage.manager.impl.prefix""");
         ignored("it belongs to Confluent's server", "confluent.*");
     }

@@ -1,0 +1,191 @@
+package io.tidemark.core.config;
+
+import io.tidemark.model.Endpoint;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A broker's keys for the store of tiered topics. An error does not quote a value in which someone may have put a secret. */
+final class RemoteKeys {
+    private static final String INSTANCE = "instance";
+    private static final String URL_FORM = "s3://bucket/prefix or file:///directory";
+    private static final Pattern S3_URL = Pattern.compile("s3://(\\w[\\w.-]{1,253}\\w)((?:/[\\w=-][\\w.=-]*)*+)/?");
+    private static final Pattern FILE_URL = Pattern.compile("file:(?://)?(/(?!/)\\P{Cc}+)");
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1");
+
+    private enum Addressing {
+        AUTO,
+        PATH,
+        VIRTUAL_HOSTED
+    }
+
+    private static final ConfigKey<Boolean> ENABLE = ConfigKey.bool("remote.log.storage.system.enable")
+            .withDefault("false")
+            .doc("Whether this broker uses remote.store.url for tiered topics.");
+    private static final ConfigKey<Optional<String>> URL = optional("remote.store.url", URL_FORM, RemoteKeys::url)
+            .doc(
+                    "The store of tiered topics, the same for all brokers. A directory must exist, and be shared by them.");
+    private static final ConfigKey<Optional<URI>> ENDPOINT = optional(
+                    "remote.s3.endpoint", "https://host:port or http://host:port", RemoteKeys::endpoint)
+            .doc("The address of an S3-compatible store; empty for Amazon S3.");
+    private static final ConfigKey<Optional<String>> REGION = optional("remote.s3.region", "text", RemoteKeys::region)
+            .doc("The bucket's region. Required for Amazon S3; with an endpoint, empty means us-east-1.");
+    private static final ConfigKey<Optional<String>> CREDENTIALS = optional(
+                    "remote.s3.credentials", "absolute path or instance", RemoteKeys::credentials)
+            .doc("File with aws_access_key_id and aws_secret_access_key, read again when it changes;"
+                    + " instance takes the machine's role from the cloud's metadata service.");
+    private static final ConfigKey<Addressing> ADDRESSING = ConfigKey.oneOf("remote.s3.addressing", Addressing.class)
+            .withDefault("auto")
+            .doc("Whether the bucket is named in the path or in the host; auto means path if there is an endpoint.");
+    private static final ConfigKey<Integer> READER_THREADS = ConfigKey.integer("remote.log.reader.threads", 0, 1_024)
+            .withDefault("0")
+            .doc("Reads from the store at the same time. 0 is four for each processor, from 32 to 128.");
+    private static final ConfigKey<Long> COPY_RATE = rate("remote.log.manager.copy.max.bytes.per.second")
+            .doc("Bytes that this broker uploads to the store in a second.");
+    private static final ConfigKey<Long> FETCH_RATE = rate("remote.log.manager.fetch.max.bytes.per.second")
+            .doc("Bytes that this broker reads from the store in a second, for consumers.");
+    private static final ConfigKey<Duration> SWEEP_INTERVAL = ConfigKey.millis("remote.sweep.interval.ms", 1_000)
+            .withDefault("86400000")
+            .doc("Interval between a leader's searches for orphans among all objects of a tiered partition.");
+    private static final ConfigKey<List<String>> MARKER_HOSTS = ConfigKey.list("internal.remote.marker.hosts")
+            .withoutDefault()
+            .hidden()
+            .doc("For tests whose brokers reach ZooKeeper through proxies: the hosts that the marker names.");
+
+    static final List<ConfigKey<?>> ALL = List.of(
+            ENABLE,
+            URL,
+            ENDPOINT,
+            REGION,
+            CREDENTIALS,
+            ADDRESSING,
+            READER_THREADS,
+            COPY_RATE,
+            FETCH_RATE,
+            SWEEP_INTERVAL,
+            MARKER_HOSTS);
+
+    private RemoteKeys() {}
+
+    /** Throws {@link IllegalArgumentException} if the keys do not fit together. */
+    static RemoteConfig read(Config config) {
+        Optional<String> url = config.value(URL);
+        if (url.isPresent() && config.given(ENABLE).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "\"" + URL + "\" needs " + ENABLE + "=true, or false to leave the store unused");
+        }
+        return new RemoteConfig(
+                config.value(ENABLE)
+                        ? Optional.of(store(config, url.orElseThrow(() -> missing(ENABLE, URL))))
+                        : Optional.empty(),
+                config.value(READER_THREADS),
+                config.value(COPY_RATE),
+                config.value(FETCH_RATE),
+                config.value(SWEEP_INTERVAL),
+                config.given(MARKER_HOSTS).orElseGet(() -> hosts(config.value(BrokerKeys.ZOOKEEPER_CONNECT))));
+    }
+
+    private static RemoteConfig.Store store(Config config, String url) {
+        Matcher s3 = S3_URL.matcher(url);
+        if (!s3.matches()) {
+            return directory(config, Path.of(FILE_URL.matcher(url).replaceFirst("$1")));
+        }
+        Optional<URI> endpoint = config.value(ENDPOINT);
+        String credentials = config.value(CREDENTIALS).orElseThrow(() -> missing(URL, CREDENTIALS));
+        Addressing addressing = config.value(ADDRESSING);
+        return new RemoteConfig.S3(
+                s3.group(1),
+                (s3.group(2) + "/").substring(1),
+                endpoint,
+                config.value(REGION)
+                        .or(() -> endpoint.map(given -> "us-east-1"))
+                        .orElseThrow(() -> new IllegalArgumentException("\"" + URL + "\" needs " + REGION
+                                + " for Amazon S3, or " + ENDPOINT + " for another store")),
+                addressing == Addressing.AUTO ? endpoint.isPresent() : addressing == Addressing.PATH,
+                credentials.equals(INSTANCE) ? Optional.empty() : Optional.of(Path.of(credentials)));
+    }
+
+    private static RemoteConfig.Directory directory(Config config, Path given) {
+        Path root = given.normalize();
+        for (String name : config.value(BrokerKeys.LOG_DIRS)) {
+            Path logs = Path.of(name).toAbsolutePath().normalize();
+            if (root.startsWith(logs) || logs.startsWith(root)) {
+                throw new IllegalArgumentException(
+                        "\"" + URL + "\" and the log directory " + logs + " must not lie inside each other");
+            }
+        }
+        return new RemoteConfig.Directory(root);
+    }
+
+    private static IllegalArgumentException missing(ConfigKey<?> given, ConfigKey<?> needed) {
+        return new IllegalArgumentException("\"" + given + "\" needs " + needed + ": " + needed.type());
+    }
+
+    /** A port may change, as for TLS. It counts only on loopback, where the host tells nothing. */
+    private static List<String> hosts(String connect) {
+        int slash = connect.indexOf('/');
+        String chroot = slash < 0 ? "" : connect.substring(slash);
+        return Arrays.stream((slash < 0 ? connect : connect.substring(0, slash)).split(",", -1))
+                .map(server -> Endpoint.parse(server.trim().toLowerCase(Locale.ROOT)))
+                .map(server -> LOOPBACK.matcher(server.host()).matches() ? "localhost:" + server.port() : server.host())
+                .map(host -> host + chroot)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static <T> ConfigKey<Optional<T>> optional(String name, String type, Function<String, T> parser) {
+        return ConfigKey.of(name, type, text -> text.isEmpty() ? Optional.<T>empty() : Optional.of(parser.apply(text)))
+                .withDefault("");
+    }
+
+    private static ConfigKey<Long> rate(String name) {
+        return ConfigKey.longInteger(name, 1, Long.MAX_VALUE).withDefault(Long.toString(Long.MAX_VALUE));
+    }
+
+    private static String url(String text) {
+        if (!S3_URL.matcher(text).matches() && !FILE_URL.matcher(text).matches()) {
+            throw new ConfigDef.UnquotedValue(
+                    "expected " + URL_FORM + ". A prefix has letters, digits and ._=-/;"
+                            + " the store's address belongs in remote.s3.endpoint, and keys in the file of remote.s3.credentials");
+        }
+        return text;
+    }
+
+    private static URI endpoint(String text) {
+        String expected = "expected https://host:port or http://host:port, without a bucket, a path or credentials";
+        URI uri;
+        try {
+            uri = new URI(text);
+        } catch (URISyntaxException e) {
+            throw new ConfigDef.UnquotedValue(expected);
+        }
+        if (!text.matches("https?://[^/?#@]+/?") || uri.getHost() == null || uri.getPort() > 65_535) {
+            throw new ConfigDef.UnquotedValue(expected);
+        }
+        return uri;
+    }
+
+    private static String region(String text) {
+        if (!text.matches("[A-Za-z0-9][A-Za-z0-9-]{0,62}")) {
+            throw new IllegalArgumentException("expected a region, such as eu-west-1");
+        }
+        return text;
+    }
+
+    private static String credentials(String text) {
+        if (!text.equals(INSTANCE) && !text.matches("/\\P{Cc}+")) {
+            throw new ConfigDef.UnquotedValue(
+                    "expected the absolute path of a file that holds the keys, or " + INSTANCE);
+        }
+        return text;
+    }
+}
