@@ -106,6 +106,7 @@ public abstract class ArchitectureContract {
                 .that(resideInAnyPackage(
                                 "io.tidemark.core..",
                                 "io.tidemark.replication..",
+                                "io.tidemark.tiering..",
                                 "io.tidemark.coordination..",
                                 "io.tidemark.server..")
                         .and(not(interrupters())))

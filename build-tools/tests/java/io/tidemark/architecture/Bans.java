@@ -27,6 +27,7 @@ final class Bans {
     /** Where a run must come out the same, to the byte, from the same seed. */
     static final String[] REPLAYED_PACKAGES = {
         "io.tidemark.replication..",
+        "io.tidemark.tiering..",
         "io.tidemark.coordination..",
         "io.tidemark.groups..",
         "io.tidemark.txn..",

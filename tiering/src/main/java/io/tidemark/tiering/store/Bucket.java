@@ -8,6 +8,9 @@ package io.tidemark.tiering.store;
  * @param manifests for everything else
  */
 public record Bucket(ObjectStore reads, ObjectStore uploads, ObjectStore manifests) {
+    /** The prefix of the clusters' markers. A bucket without one is not in use, or is the wrong one. */
+    public static final String MARKERS = "clusters/";
+
     /** For a store that has no threads. */
     public static Bucket of(ObjectStore store) {
         return new Bucket(store, store, store);

@@ -1,0 +1,2 @@
+/** The S3 server that holds tiered topics in tests. */
+package io.tidemark.chaos.store;

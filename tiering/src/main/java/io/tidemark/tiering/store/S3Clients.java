@@ -1,0 +1,91 @@
+package io.tidemark.tiering.store;
+
+import io.tidemark.core.config.RemoteConfig;
+import java.time.Duration;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** The AWS SDK, set up so that it uses no default chain and no profile, never retries, and speaks what other stores than Amazon's know. */
+final class S3Clients {
+    private static final ProfileFile NO_PROFILES = ProfileFile.aggregator().build();
+
+    /** From this size on a put asks first, so that a refusal arrives as a response and not as a broken connection. */
+    private static final long EXPECT_CONTINUE_BYTES = 64 << 10;
+
+    private S3Clients() {}
+
+    /** @param connections one for each thread, so that none waits for one */
+    static SdkHttpClient http(int connections) {
+        return Apache5HttpClient.builder()
+                .maxConnections(connections)
+                .connectionTimeout(Duration.ofSeconds(5))
+                .socketTimeout(ThreadedStore.DEADLINE.multipliedBy(2))
+                // A store's addresses change.
+                .connectionTimeToLive(Duration.ofMinutes(5))
+                .connectionMaxIdleTime(Duration.ofSeconds(15))
+                .expectContinueEnabled(false)
+                .proxyConfiguration(ProxyConfiguration.builder()
+                        .useEnvironmentVariableValues(false)
+                        .build())
+                .build();
+    }
+
+    /** It has no call timeouts, because the SDK enforces those by an interrupt, which would close the log that a put reads. */
+    static S3Client s3(RemoteConfig.S3 config, SdkHttpClient http, AwsCredentialsProvider credentials) {
+        S3ClientBuilder builder = S3Client.builder()
+                .httpClient(http)
+                .region(Region.of(config.region()))
+                .credentialsProvider(credentials)
+                // The mode "auto", which the environment could choose, asks the metadata service.
+                .defaultsMode(DefaultsMode.STANDARD)
+                .dualstackEnabled(false)
+                .fipsEnabled(false)
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .forcePathStyle(config.pathStyle())
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false)
+                        .expectContinueThresholdInBytes(EXPECT_CONTINUE_BYTES)
+                        .profileFile(NO_PROFILES))
+                .overrideConfiguration(
+                        sdk -> sdk.retryStrategy(AwsRetryStrategy.doNotRetry()).defaultProfileFile(NO_PROFILES));
+        config.endpoint().ifPresent(builder::endpointOverride);
+        return builder.build();
+    }
+
+    static AwsCredentialsProvider credentials(CredentialsFile file) {
+        return () -> {
+            S3Credentials keys = file.current();
+            return keys.sessionToken().isEmpty()
+                    ? AwsBasicCredentials.create(keys.keyId(), keys.secret())
+                    : AwsSessionCredentials.create(keys.keyId(), keys.secret(), keys.sessionToken());
+        };
+    }
+
+    /** Those of the machine's role, from the cloud's metadata service. */
+    static AwsCredentialsProvider instanceCredentials() {
+        AwsCredentialsProvider role = InstanceProfileCredentialsProvider.builder()
+                .profileFile(NO_PROFILES)
+                .build();
+        return () -> {
+            try {
+                return role.resolveCredentials();
+            } catch (RuntimeException e) {
+                throw new StoreException(
+                        StoreException.Kind.DENIED, "the instance's role gives no credentials: " + e.getMessage());
+            }
+        };
+    }
+}

@@ -1,0 +1,89 @@
+package io.tidemark.tiering.store;
+
+import io.tidemark.tiering.store.StoreException.Kind;
+import java.net.SocketTimeoutException;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+
+/** What the SDK's exceptions mean. They are not kept as causes, since a store's message may quote credentials. */
+final class S3Failures {
+    private static final int MAX_CAUSES = 16;
+    private static final int LONGEST_CAUSE = 300;
+
+    private S3Failures() {}
+
+    /**
+     * @param what the operation and its object
+     * @param redact removes credentials from a text
+     */
+    static StoreException of(String what, RuntimeException failure, UnaryOperator<String> redact) {
+        if (failure instanceof AwsServiceException refusal) {
+            AwsErrorDetails details = refusal.awsErrorDetails();
+            String code = details == null ? "" : Objects.requireNonNullElse(details.errorCode(), "");
+            String message = details == null ? "" : Objects.requireNonNullElse(details.errorMessage(), "");
+            String cause = "status " + refusal.statusCode() + (code.isEmpty() ? "" : " " + code)
+                    + (message.isEmpty() ? "" : " (" + message + ")");
+            return new StoreException(
+                    kind(refusal.statusCode(), code),
+                    what + ": " + printable(redact.apply(cause)) + advice(refusal.statusCode(), code));
+        }
+        Throwable cause = failure;
+        for (int depth = 0; depth < MAX_CAUSES && cause.getCause() != null && !isOurs(cause); depth++) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof StoreException ours) {
+            return ours;
+        }
+        // The HTTP client has a subclass for a host that accepts no connection.
+        boolean isSlow = cause.getClass() == SocketTimeoutException.class;
+        return new StoreException(
+                isSlow ? Kind.SLOW : Kind.DOWN, what + ": " + printable(redact.apply(cause.toString())));
+    }
+
+    private static boolean isOurs(Throwable cause) {
+        return cause instanceof StoreException;
+    }
+
+    /** The code comes first: stores send a full quota as 400, 403 or 507. A 404 without one is from a proxy, and says nothing of a key. */
+    private static Kind kind(int status, String code) {
+        if (code.matches("(?i).*(quota|storagefull|insufficient(storage|capacity)|cap_?exceeded).*")) {
+            return Kind.FULL;
+        }
+        return switch (code) {
+            case "NoSuchKey" -> Kind.NOT_FOUND;
+            case "NoSuchBucket", "InvalidBucketName", "AuthorizationHeaderMalformed" -> Kind.WRONG_BUCKET;
+            case "ExpiredToken", "InvalidToken", "TokenRefreshRequired", "RequestTimeTooSkewed", "RequestExpired" ->
+                Kind.DENIED;
+            case "SlowDown", "SlowDownRead", "SlowDownWrite", "RequestTimeout", "RequestLimitExceeded" -> Kind.SLOW;
+            default ->
+                switch (status) {
+                    case 301, 307 -> Kind.WRONG_BUCKET;
+                    case 401, 403 -> Kind.DENIED;
+                    case 408, 429, 504 -> Kind.SLOW;
+                    case 416 -> Kind.DAMAGED;
+                    case 507 -> Kind.FULL;
+                    default -> Kind.DOWN;
+                };
+        };
+    }
+
+    private static String advice(int status, String code) {
+        if (status == 301 || status == 307 || code.equals("AuthorizationHeaderMalformed")) {
+            return "; check remote.s3.region and remote.s3.endpoint";
+        }
+        return switch (code) {
+            case "RequestTimeTooSkewed", "RequestExpired" -> "; the broker's clock differs from the store's";
+            case "ExpiredToken", "TokenRefreshRequired" -> "; renew the credentials of remote.s3.credentials";
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken" -> "; check remote.s3.credentials";
+            case "InvalidObjectState" -> "; a lifecycle rule has archived the object";
+            default -> status == 413 ? "; a proxy in front of the store limits the size of a request" : "";
+        };
+    }
+
+    private static String printable(String text) {
+        String line = text.replaceAll("[\\p{Cc}\\p{Cf}\\s]+", " ");
+        return line.length() > LONGEST_CAUSE ? line.substring(0, LONGEST_CAUSE) + "..." : line;
+    }
+}
