@@ -39,6 +39,8 @@ public final class FindingsMapper {
             case REPLACED_INTERNAL_TOPIC -> FindingKind.FINDING_KIND_REPLACED_INTERNAL_TOPIC;
             case TOKEN_KEYS_UNAVAILABLE -> FindingKind.FINDING_KIND_TOKEN_KEYS_UNAVAILABLE;
             case LISTENER_MISSING -> FindingKind.FINDING_KIND_LISTENER_MISSING;
+            case TIER_STORE_FAILING -> FindingKind.FINDING_KIND_TIER_STORE_FAILING;
+            case TIER_STORE_UNINITIALIZED -> FindingKind.FINDING_KIND_TIER_STORE_UNINITIALIZED;
             case OTHER -> FindingKind.FINDING_KIND_UNSPECIFIED;
         };
     }
@@ -53,6 +55,8 @@ public final class FindingsMapper {
             case FINDING_KIND_REPLACED_INTERNAL_TOPIC -> Finding.Kind.REPLACED_INTERNAL_TOPIC;
             case FINDING_KIND_TOKEN_KEYS_UNAVAILABLE -> Finding.Kind.TOKEN_KEYS_UNAVAILABLE;
             case FINDING_KIND_LISTENER_MISSING -> Finding.Kind.LISTENER_MISSING;
+            case FINDING_KIND_TIER_STORE_FAILING -> Finding.Kind.TIER_STORE_FAILING;
+            case FINDING_KIND_TIER_STORE_UNINITIALIZED -> Finding.Kind.TIER_STORE_UNINITIALIZED;
             case FINDING_KIND_UNSPECIFIED, UNRECOGNIZED -> Finding.Kind.OTHER;
         };
     }

@@ -26,6 +26,10 @@ public record Finding(Kind kind, String subject, String text) {
         /** It cannot fetch the public keys of an issuer of tokens. */
         TOKEN_KEYS_UNAVAILABLE,
         /** Some live brokers lack one of its Kafka listeners. */
-        LISTENER_MISSING
+        LISTENER_MISSING,
+        /** Its store of tiered topics is down, slow or full, denies access, or is the wrong bucket; the subject says which. */
+        TIER_STORE_FAILING,
+        /** Its store has no marker of this cluster, which has no tiered topic yet. */
+        TIER_STORE_UNINITIALIZED
     }
 }

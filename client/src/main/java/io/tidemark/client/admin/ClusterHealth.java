@@ -87,7 +87,11 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A broker cannot fetch the public keys of an issuer of tokens. */
         TOKEN_KEYS_UNAVAILABLE,
         /** A warning, so that a listener can be added by a rolling restart: some live brokers lack a Kafka listener. */
-        LISTENER_MISSING
+        LISTENER_MISSING,
+        /** A broker's store of tiered topics is down, slow or full, denies access, or is the wrong bucket; the subject says which. */
+        TIER_STORE_FAILING,
+        /** A warning, so that a store can be added by a rolling restart: it has no marker yet, and no topic is tiered. */
+        TIER_STORE_UNINITIALIZED
     }
 
     /**
@@ -134,6 +138,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
             boolean isWarning = problem.kind() == Kind.WEAK_INTERNAL_TOPIC
                     || problem.kind() == Kind.REPLACED_INTERNAL_TOPIC
                     || problem.kind() == Kind.LISTENER_MISSING
+                    || problem.kind() == Kind.TIER_STORE_UNINITIALIZED
                     || problem.kind() == Kind.OTHER;
             (isWarning ? warned : all).add(problem);
         }

@@ -41,6 +41,8 @@ final class ReportedProblems {
             case REPLACED_INTERNAL_TOPIC -> ClusterHealth.Kind.REPLACED_INTERNAL_TOPIC;
             case TOKEN_KEYS_UNAVAILABLE -> ClusterHealth.Kind.TOKEN_KEYS_UNAVAILABLE;
             case LISTENER_MISSING -> ClusterHealth.Kind.LISTENER_MISSING;
+            case TIER_STORE_FAILING -> ClusterHealth.Kind.TIER_STORE_FAILING;
+            case TIER_STORE_UNINITIALIZED -> ClusterHealth.Kind.TIER_STORE_UNINITIALIZED;
             case OTHER -> ClusterHealth.Kind.OTHER;
         };
     }

@@ -42,6 +42,7 @@ public final class Broker {
 
     private Broker(BrokerConfig config, Optional<Path> file, BrokerRuntime runtime) throws StartFailure {
         this.runtime = runtime;
+        runtime.openStore();
         MetadataCache metadata = new MetadataCache();
         Telemetry telemetry = new Telemetry(config, runtime, metadata);
         HealthChecks health = new HealthChecks(runtime.clock(), runtime.registry());

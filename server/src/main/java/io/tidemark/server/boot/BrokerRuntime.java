@@ -34,12 +34,16 @@ import io.tidemark.server.broker.ExitStatus;
 import io.tidemark.server.broker.HealthWatchdog;
 import io.tidemark.server.broker.ProcessExit;
 import io.tidemark.server.broker.ReplicaBudget;
+import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.broker.StorageHalt;
 import io.tidemark.server.clock.CheckedFileTimes;
 import io.tidemark.server.clock.ClusterClock;
 import io.tidemark.server.grpc.EndOfLoopExecutor;
 import io.tidemark.server.grpc.NettyLoops;
 import io.tidemark.server.health.Vitals;
+import io.tidemark.tiering.TierSettings;
+import io.tidemark.tiering.store.Bucket;
+import io.tidemark.tiering.store.StoreThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -84,6 +88,8 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     private final ExecutorService configFileReader =
             pool("tidemark-config-file", 1, new ArrayBlockingQueue<>(MAX_WAITING_FILE_READS));
     private final ReadBufferPool readBuffers;
+    private final RemoteStore remote;
+    private volatile Optional<StoreThreads> store = Optional.empty();
 
     /** @param halt ends the process at once with a status */
     public BrokerRuntime(BrokerConfig config, Platform platform, IntConsumer halt) {
@@ -100,7 +106,8 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
         threads = machine.threads(config);
         logThreads(machine);
         timeSearchers = pool("tidemark-time-search", threads.background());
-        readBuffers = ReadBufferPool.forDirectMemory(NettyLoops.maxDirectMemory(), threads.stripes());
+        remote = new RemoteStore(config, machine);
+        readBuffers = ReadBufferPool.forDirectMemory(directBytesForClients(), threads.stripes());
         storageHalt = new StorageHalt(exit);
         failures = new FailureRouter(storageFailures(), fatal -> {
             LOG.error("fatal error: the broker halts", fatal);
@@ -115,10 +122,19 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
         files = new MeteredFiles(new CheckedFileTimes(watched, clock), new LogMetrics(registry), platform.clock());
         budget = ReplicaBudget.of(
                 machine.descriptors(),
-                machine.extraDescriptors(config),
+                machine.extraDescriptors(config) + remote.descriptors(),
                 ProcessLimits.memoryMaps(Path.of("/proc")).orElse(Long.MAX_VALUE),
                 Runtime.getRuntime().maxMemory(),
                 config.maxPartitionsPerBroker());
+    }
+
+    private long directBytesForClients() {
+        return remote.besideCache(NettyLoops.maxDirectMemory());
+    }
+
+    /** Called once, before the broker's components start. */
+    void openStore() throws StartFailure {
+        store = remote.open(scheduler, platform.clock(), randomness);
     }
 
     private void logThreads(Machine machine) {
@@ -168,7 +184,10 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
 
     /** After {@link #close}: waits for the tasks that were running; false if one outlasts the limit. */
     boolean awaitStopped(Duration limit) throws InterruptedException {
-        return scheduler.awaitStopped(limit) && logScheduler.awaitStopped(limit) && loops.awaitStopped(limit);
+        return scheduler.awaitStopped(limit)
+                && logScheduler.awaitStopped(limit)
+                && loops.awaitStopped(limit)
+                && (store.isEmpty() || store.get().awaitStopped(limit));
     }
 
     PrometheusMeterRegistry prometheus() {
@@ -246,6 +265,16 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     }
 
     @Override
+    public Optional<Bucket> bucket() {
+        return store.map(StoreThreads::bucket);
+    }
+
+    @Override
+    public TierSettings tierSettings() {
+        return remote.settings();
+    }
+
+    @Override
     public BootId bootId() {
         // Writes that die with the process do not outlive it on the same boot: then the boot proves nothing.
         return config.storage().holdUnforcedWrites() ? Optional::empty : new KernelBootId(files);
@@ -258,7 +287,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
 
     @Override
     public ClientBudgets.Sizes clientBudgets() {
-        return ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory());
+        return ClientBudgets.Sizes.ofThisProcess(directBytesForClients());
     }
 
     @Override
@@ -303,6 +332,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
 
     @Override
     public void close() {
+        store.ifPresent(StoreThreads::close);
         scheduler.close();
         logScheduler.close();
         loops.close();

@@ -101,7 +101,11 @@ public final class BrokerAssembly {
     }
 
     private Tiering startTiering() {
-        return new Tiering(context, identity.clusterId(), replicas.replication());
+        return new Tiering(
+                context,
+                identity.clusterId(),
+                replicas.replication(),
+                () -> controller.state().isPresent());
     }
 
     private ClockMonitor monitorClock() {

@@ -8,17 +8,20 @@ import io.tidemark.tiering.format.Manifest;
 import io.tidemark.tiering.read.CachedReaders;
 import io.tidemark.tiering.store.Bucket;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The tiered storage of a broker, bound to its replicas and its store. */
 public final class Tiering {
     private final BrokerContext context;
     private final String clusterId;
+    private final WatchedBucket store;
     private final TieredReplicas replicas;
 
-    Tiering(BrokerContext context, String clusterId, ReplicationAssembly replication) {
+    Tiering(BrokerContext context, String clusterId, ReplicationAssembly replication, BooleanSupplier isController) {
         BrokerEnvironment environment = context.environment();
         this.context = context;
         this.clusterId = clusterId;
+        this.store = new WatchedBucket(context, clusterId, isController);
         this.replicas = new TieredReplicas(
                 () -> environment(replication),
                 scheduler -> new CachedReaders(
@@ -32,7 +35,11 @@ public final class Tiering {
     }
 
     public Bucket bucket() {
-        return context.environment().bucket().orElseThrow();
+        return store.bucket();
+    }
+
+    public WatchedBucket store() {
+        return store;
     }
 
     public TieredReplicas replicas() {
@@ -41,13 +48,14 @@ public final class Tiering {
 
     void close() {
         replicas.close();
+        store.close();
     }
 
     private TierEnvironment environment(ReplicationAssembly replication) {
         BrokerEnvironment environment = context.environment();
         return new TierEnvironment(
                 bucket(),
-                () -> true,
+                store::isUp,
                 environment.tierSettings(),
                 this::describe,
                 replication.local(),

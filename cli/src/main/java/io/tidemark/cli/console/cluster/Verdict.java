@@ -147,6 +147,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
                 new Advice("Token keys unavailable", "Check the issuer and the way to it.", "");
             case WEAK_INTERNAL_TOPIC, REPLACED_INTERNAL_TOPIC -> new Advice("Internal topic at risk", "", "");
             case LISTENER_MISSING -> new Advice("Listener missing", "", "");
+            case TIER_STORE_FAILING, TIER_STORE_UNINITIALIZED -> new Advice("Tiered storage unavailable", "", "");
             case OTHER -> new Advice("Reported by a newer broker", "", "");
         };
     }

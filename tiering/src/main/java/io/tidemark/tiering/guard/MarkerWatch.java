@@ -1,0 +1,178 @@
+package io.tidemark.tiering.guard;
+
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.tiering.format.Marker;
+import io.tidemark.tiering.guard.Markers.Foreign;
+import io.tidemark.tiering.guard.Markers.Missing;
+import io.tidemark.tiering.guard.Markers.Ours;
+import io.tidemark.tiering.guard.Markers.Verdict;
+import io.tidemark.tiering.store.StoreException;
+import io.tidemark.tiering.store.StoreException.Kind;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the cluster's marker again and again, and at the controller rewrites one that is ours. A controller with other hosts than the
+ * marker's does so at once, so the marker follows an ensemble whose members are replaced one by one. Thread-safe.
+ */
+final class MarkerWatch {
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    static final Duration RETRY_INTERVAL = StoreHealth.FAILING_AFTER;
+    static final Duration SLOW_CHECK = Duration.ofSeconds(5);
+
+    private static final String MISSING = "the store has no marker of this cluster: check remote.store.url,"
+            + " and run \"tidemark tier init\" if the store is new";
+
+    private final Markers markers;
+    private final BooleanSupplier isController;
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final Runnable afterCheck;
+    private final CompletableFuture<Boolean> firstCheck = new CompletableFuture<>();
+
+    /** Null until a check has reached the store. An outage does not change it. */
+    private volatile @Nullable Verdict verdict;
+
+    private volatile String lastFailure = "the broker is stopping";
+    private volatile int slowChecks;
+    private long inits;
+    private long nextRewriteNs;
+    private Cancellable timer = () -> {};
+    private boolean closed;
+
+    MarkerWatch(Markers markers, BooleanSupplier isController, Scheduler scheduler, Runnable afterCheck) {
+        this.markers = markers;
+        this.isController = isController;
+        this.scheduler = scheduler;
+        this.clock = markers.clock();
+        this.afterCheck = afterCheck;
+        nextRewriteNs = clock.monotonicNs();
+    }
+
+    void start() {
+        checkAfter(Duration.ZERO);
+    }
+
+    /** Completes when the first check has ended, however. */
+    CompletableFuture<Boolean> firstCheck() {
+        return firstCheck;
+    }
+
+    boolean isVerified() {
+        return verdict instanceof Ours;
+    }
+
+    boolean isMissing() {
+        return verdict instanceof Missing;
+    }
+
+    /** Whether the store responds late, without failing. */
+    boolean isSlow() {
+        return slowChecks > 1;
+    }
+
+    /** Why the store is known to be the wrong one. */
+    Optional<String> wrongBucket() {
+        Verdict known = verdict;
+        return known instanceof Foreign foreign
+                ? Optional.of(foreign.reason())
+                : Optional.of(MISSING).filter(text -> known instanceof Missing);
+    }
+
+    /** Throws unless calls may go to the store. */
+    void requireVerified() {
+        if (!isVerified()) {
+            throw new StoreException(
+                    Kind.WRONG_BUCKET, wrongBucket().orElse("the cluster's marker is not read yet: " + lastFailure));
+        }
+    }
+
+    /** This broker has written the marker itself. What a running check has read is older. */
+    synchronized void onInit() {
+        inits++;
+        verdict = new Ours(true);
+    }
+
+    private synchronized void checkAfter(Duration delay) {
+        timer.cancel();
+        if (!closed) {
+            timer = scheduler.schedule(delay, this::check);
+        }
+    }
+
+    private void check() {
+        long beganNs = clock.monotonicNs();
+        long initsBefore;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            initsBefore = inits;
+            timer = scheduler.schedule(SLOW_CHECK, this::onSlowCheck);
+        }
+        var unused = markers.judgeOrAccept()
+                .thenCompose(found -> {
+                    boolean rewrites = accept(found, initsBefore, beganNs);
+                    firstCheck.complete(true);
+                    return rewrites ? markers.write().thenRun(() -> onRewritten(beganNs)) : CompletableFuture.allOf();
+                })
+                // On the scheduler, which reports what is thrown.
+                .whenComplete((done, failure) -> scheduler.schedule(Duration.ZERO, () -> onEnd(failure)));
+    }
+
+    private synchronized void onSlowCheck() {
+        slowChecks = Math.min(2, slowChecks + 1);
+    }
+
+    /** Returns whether to rewrite the marker. */
+    private boolean accept(Verdict found, long initsBefore, long beganNs) {
+        boolean leads = isController.getAsBoolean();
+        synchronized (this) {
+            timer.cancel();
+            if (clock.monotonicNs() - beganNs < SLOW_CHECK.toNanos()) {
+                slowChecks = 0;
+            }
+            if (closed || inits != initsBefore) {
+                return false;
+            }
+            verdict = found;
+            return leads && found instanceof Ours ours && (!ours.isCurrent() || beganNs - nextRewriteNs >= 0);
+        }
+    }
+
+    private synchronized void onRewritten(long beganNs) {
+        nextRewriteNs = beganNs + Marker.REWRITE_INTERVAL.toNanos();
+    }
+
+    private void onEnd(@Nullable Throwable failure) {
+        Optional<StoreException> refusal = Optional.ofNullable(failure).flatMap(StoreException::in);
+        refusal.ifPresent(this::onRefusal);
+        checkAfter(failure == null && isVerified() ? CHECK_INTERVAL : RETRY_INTERVAL);
+        firstCheck.complete(true);
+        if (failure != null && refusal.isEmpty()) {
+            throw new IllegalStateException("the check of the cluster's marker failed", failure);
+        }
+        afterCheck.run();
+    }
+
+    private synchronized void onRefusal(StoreException refusal) {
+        lastFailure = String.valueOf(refusal.getMessage());
+        // A bucket that is created again is empty.
+        if (refusal.kind() == Kind.WRONG_BUCKET) {
+            verdict = new Foreign(lastFailure);
+        }
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+            timer.cancel();
+        }
+        firstCheck.complete(true);
+    }
+}
