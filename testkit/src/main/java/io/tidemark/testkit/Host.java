@@ -55,8 +55,9 @@ final class Host {
     void open(Settings settings) {
         run("start ZooKeeper", () -> {
             String address = Ports.HOST + ":" + startZooKeeper();
-            for (int id = 1; id <= settings.brokers(); id++) {
-                configs.put(id, settings.of(id, directory.resolve("broker-" + id), address, ports, LOG::warn));
+            Settings all = settings.withStore(directory.resolve("tier"));
+            for (int id = 1; id <= all.brokers(); id++) {
+                configs.put(id, all.of(id, directory.resolve("broker-" + id), address, ports, LOG::warn));
             }
         });
         join(configs.keySet().stream().map(this::starting).toList());

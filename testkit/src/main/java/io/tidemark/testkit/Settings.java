@@ -2,6 +2,7 @@ package io.tidemark.testkit;
 
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
+import io.tidemark.core.config.internal.LocalStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -44,6 +45,13 @@ record Settings(int brokers, Map<String, String> own, Map<String, String> kafkaL
         Map<String, String> more = new TreeMap<>(kafkaListeners);
         more.put(Objects.requireNonNull(name, "name"), Objects.requireNonNull(protocol, "protocol"));
         return new Settings(brokers, own, more);
+    }
+
+    /** The same with a store for tiered topics in this directory, unless the test has chosen otherwise. */
+    Settings withStore(Path directory) throws IOException {
+        Map<String, String> more = new TreeMap<>(own);
+        LocalStore.addTo(more, directory);
+        return new Settings(brokers, more, kafkaListeners);
     }
 
     /** Reserves the broker's ports. Throws {@link IllegalArgumentException} with every invalid setting. */

@@ -16,6 +16,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.testkit..",
             "io.tidemark.client..",
             "io.tidemark.core.config",
+            "io.tidemark.core.config.internal",
             "io.tidemark.coordination.cluster",
             "io.tidemark.coordination.zookeeper",
             "io.tidemark.server.boot",

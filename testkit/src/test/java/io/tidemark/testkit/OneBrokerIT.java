@@ -2,6 +2,7 @@ package io.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
@@ -11,6 +12,7 @@ import io.tidemark.model.SettingsChange;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,19 @@ final class OneBrokerIT {
                     .isEqualTo("700");
             assertThatThrownBy(() -> admin.describeLogLevels(brokers.get(0)).join())
                     .hasMessageContaining("embedded in another program");
+        }
+    }
+
+    @Test
+    void shouldHaveAStoreForTieredTopicsWithoutSetUp() {
+        Path markers = cluster.directory().resolve("tier/clusters");
+        List<Endpoint> brokers = Clients.endpoints(cluster.bootstrap());
+
+        await().untilAsserted(
+                        () -> assertThat(markers.toFile().list()).hasSize(1).doesNotContain("next"));
+
+        try (Admin admin = Tidemark.admin(new Admin.Settings(brokers, Duration.ofSeconds(30)))) {
+            assertThat(admin.describeHealth(brokers.get(0)).join()).isEmpty();
         }
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.cli.dev.ClusterFile.BrokerEntry;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Pause;
+import io.tidemark.core.config.internal.LocalStore;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
  * <pre>
  *   cluster.json                 who is where
  *   zookeeper/                   data/, logs/, out.log
+ *   tier/                        the store of tiered topics, unless the plan names another
  *   broker-1/                    server.properties, data/ (log.dirs), logs/, out.log
  * </pre>
  */
@@ -101,8 +103,10 @@ public final class LocalCluster {
                 file.kafkaBootstrap = "";
                 file.brokers.forEach(broker -> broker.kafkaAddress = "");
             }
+            SortedMap<String, String> config = new TreeMap<>(plan.config());
+            LocalStore.addTo(config, absolute.resolve("tier"));
             for (BrokerEntry broker : file.brokers) {
-                writeConfig(absolute, file, broker, new TreeMap<>(plan.config()));
+                writeConfig(absolute, file, broker, config);
             }
             file.write(absolute);
             return new LocalCluster(absolute, progress, file);
