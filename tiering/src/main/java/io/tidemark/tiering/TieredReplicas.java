@@ -4,7 +4,6 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.internal.tier.TierTerm;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.EventLoops;
-import io.tidemark.runtime.Scheduler;
 import io.tidemark.tiering.format.TierKeys;
 import io.tidemark.tiering.read.TierReaders;
 import io.tidemark.tiering.store.StoreException;
@@ -15,14 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The tiered replicas of one broker. Thread-safe. It has no thread and no cache until the first of them, or a purge, needs one. */
+/** The tiered replicas of one broker. Thread-safe. It has no thread until the first of them, or a purge, needs one. */
 public final class TieredReplicas implements AutoCloseable {
-    private final Supplier<TierEnvironment> environments;
-    private final Function<Scheduler, TierReaders> readers;
+    private final TierEnvironment environment;
+    private final TierReaders readers;
 
     /** Changed on the loop only. */
     private final Map<TopicPartition, TieredReplica> replicas = new ConcurrentSkipListMap<>();
@@ -31,11 +28,10 @@ public final class TieredReplicas implements AutoCloseable {
     private @Nullable Running running;
     private boolean isClosed;
 
-    private record Running(TierEnvironment environment, EventLoops.Loop loop, Writers writers, TierReaders readers) {}
+    private record Running(EventLoops.Loop loop, Writers writers) {}
 
-    /** Each argument is called once at most. */
-    public TieredReplicas(Supplier<TierEnvironment> environments, Function<Scheduler, TierReaders> readers) {
-        this.environments = environments;
+    public TieredReplicas(TierEnvironment environment, TierReaders readers) {
+        this.environment = environment;
         this.readers = readers;
     }
 
@@ -86,9 +82,8 @@ public final class TieredReplicas implements AutoCloseable {
 
     private synchronized Optional<Running> running() {
         if (running == null && !isClosed) {
-            TierEnvironment environment = environments.get();
             EventLoops.Loop loop = environment.loops().open(Writers.LOOP);
-            running = new Running(environment, loop, new Writers(environment, loop), readers.apply(loop));
+            running = new Running(loop, new Writers(environment, loop));
             loop.scheduleEvery(environment.settings().tick(), this::tick);
         }
         return Optional.ofNullable(running);
@@ -103,7 +98,7 @@ public final class TieredReplicas implements AutoCloseable {
         if (before != null) {
             before.close();
         }
-        TieredReplica replica = new TieredReplica(now.environment(), now.writers(), now.readers(), partition, term);
+        TieredReplica replica = new TieredReplica(environment, now.writers(), readers, partition, term);
         replicas.put(partition.partition(), replica);
         replica.start();
     }

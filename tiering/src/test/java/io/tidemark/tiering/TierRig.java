@@ -220,8 +220,8 @@ final class TierRig implements AutoCloseable {
                     handler,
                     SafetyRules.ALL);
             tiers = new TieredReplicas(
-                    () -> environment,
-                    loop -> new CachedReaders(store, SETTINGS, clock, loop, handler, new SimpleMeterRegistry()));
+                    environment,
+                    new CachedReaders(store, SETTINGS, clock, scheduler, handler, new SimpleMeterRegistry()));
         }
 
         Broker become(PartitionState state) {

@@ -23,12 +23,12 @@ public final class Tiering {
         this.clusterId = clusterId;
         this.store = new WatchedBucket(context, clusterId, isController);
         this.replicas = new TieredReplicas(
-                () -> environment(replication),
-                scheduler -> new CachedReaders(
+                environment(replication),
+                new CachedReaders(
                         bucket().reads(),
                         environment.tierSettings(),
                         environment.clock(),
-                        scheduler,
+                        environment.scheduler(),
                         environment.taskFailures(),
                         environment.registry()));
         replication.replicas().listenToRoles(replicas::onRole);
