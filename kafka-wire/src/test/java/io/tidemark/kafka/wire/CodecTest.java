@@ -38,7 +38,7 @@ final class CodecTest {
                         .collect(Collectors.joining(", ")))
                 .isEqualTo("""
                         ApiVersions 0-5, Metadata 0-13, DescribeTopicPartitions 0-0, \
-                        Produce 0-13, Fetch 4-16, ListOffsets 1-7, \
+                        Produce 0-13, Fetch 4-16, ListOffsets 1-11, \
                         OffsetForLeaderEpoch 2-4, InitProducerId 0-5, DescribeCluster 0-2, FindCoordinator 0-4, \
                         CreateTopics 2-7, DeleteTopics 1-6, CreatePartitions 0-3, DeleteRecords 0-2, \
                         DescribeConfigs 1-4, AlterConfigs 0-2, IncrementalAlterConfigs 0-1, \

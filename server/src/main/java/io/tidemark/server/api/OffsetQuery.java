@@ -28,7 +28,18 @@ public record OffsetQuery(
         /** The first committed record at or after a time. */
         TIMESTAMP,
         /** The first of the committed records with the largest timestamp. */
-        MAX_TIMESTAMP
+        MAX_TIMESTAMP,
+        /** The first offset on the leader's disk. */
+        LOCAL_START,
+        /** The last offset in the tier; -1 if there is none. */
+        LAST_TIERED,
+        /** The next offset to upload; -1 if the partition is not tiered. */
+        TIER_END;
+
+        /** Whether it takes reading records to find it. */
+        public boolean isSearch() {
+            return this == TIMESTAMP || this == MAX_TIMESTAMP;
+        }
     }
 
     /** With READ_UNCOMMITTED. */

@@ -6,6 +6,7 @@ import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,14 +16,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Looks up where partitions start, end, or reach a time. */
 public final class OffsetsApi {
-    private final OffsetsPort ends;
-    private final TimeOffsetsPort times;
+    private final OffsetLookups lookups;
     private final EpochEndsPort epochs;
+    private final Waits waits;
 
+    /** Has the last word on lookups whose result is not available yet. */
+    @FunctionalInterface
+    public interface Waits {
+        /** @param answer given one lookup for each query, in order, exactly once, on any thread */
+        void complete(
+                List<OffsetQuery> queries,
+                List<OffsetLookup> first,
+                Duration timeout,
+                BooleanSupplier isWanted,
+                Consumer<List<OffsetLookup>> answer);
+    }
+
+    /** Repeats no lookup. */
     public OffsetsApi(OffsetsPort ends, TimeOffsetsPort times, EpochEndsPort epochs) {
-        this.ends = ends;
-        this.times = times;
+        this(ends, times, epochs, (queries, first, timeout, isWanted, answer) -> answer.accept(first));
+    }
+
+    public OffsetsApi(OffsetsPort ends, TimeOffsetsPort times, EpochEndsPort epochs, Waits waits) {
+        this.lookups = new OffsetLookups(ends, times);
         this.epochs = epochs;
+        this.waits = waits;
     }
 
     /**
@@ -34,33 +52,45 @@ public final class OffsetsApi {
      */
     public void list(
             Caller caller, List<OffsetQuery> queries, BooleanSupplier isWanted, Consumer<List<OffsetLookup>> callback) {
+        listWithin(caller, queries, Duration.ZERO, isWanted, callback);
+    }
+
+    /**
+     * As {@link #list}.
+     *
+     * @param timeout how long to wait for a tier; zero or less for as long as a search may take
+     */
+    public void listWithin(
+            Caller caller,
+            List<OffsetQuery> queries,
+            Duration timeout,
+            BooleanSupplier isWanted,
+            Consumer<List<OffsetLookup>> callback) {
         PartOrder<OffsetLookup> order = new PartOrder<>();
-        List<TimeOffsetsPort.Question> searches = new ArrayList<>();
+        List<OffsetQuery> accepted = new ArrayList<>();
         for (OffsetQuery query : queries) {
-            OffsetLookup known = withoutSearch(caller, query);
-            if (known == null) {
+            OffsetLookup refusal = refusal(caller, query);
+            if (refusal == null) {
                 order.accepted();
-                long timestampMs = query.position() == OffsetQuery.Position.TIMESTAMP
-                        ? query.timestampMs()
-                        : TimeOffsetsPort.Question.LARGEST;
-                searches.add(new TimeOffsetsPort.Question(
-                        query.partition(), timestampMs, query.leaderEpoch(), query.topicId(), query.isolation()));
+                accepted.add(query);
             } else {
-                order.completed(known);
+                order.completed(refusal);
             }
         }
-        if (searches.isEmpty()) {
-            callback.accept(order.merge(List.of()));
-        } else {
-            times.search(searches, isWanted, found -> callback.accept(order.merge(found)));
-        }
+        Duration patience = timeout.isNegative() || timeout.isZero() ? TimeSearches.LONGEST : timeout;
+        lookups.run(
+                accepted,
+                isWanted,
+                first -> waits.complete(
+                        accepted, first, patience, isWanted, found -> callback.accept(order.merge(found))));
     }
 
     /** The high watermark or last stable offset, as {@link #list} gives it. Needs DESCRIBE on the topic. */
     public OffsetLookup latest(
             Caller caller, TopicPartition partition, @Nullable TopicId topicId, Isolation isolation) {
-        return Objects.requireNonNull(withoutSearch(
-                caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0, isolation)));
+        OffsetQuery query = new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0, isolation);
+        OffsetLookup refusal = refusal(caller, query);
+        return refusal != null ? refusal : Objects.requireNonNull(lookups.withoutSearch(query));
     }
 
     /**
@@ -84,24 +114,11 @@ public final class OffsetsApi {
         }
     }
 
-    private @Nullable OffsetLookup withoutSearch(Caller caller, OffsetQuery query) {
+    private static @Nullable OffsetLookup refusal(Caller caller, OffsetQuery query) {
         if (caller.refusal(Access.Operation.DESCRIBE, query.partition().topic()).isPresent()) {
             return refused(ErrorCode.AUTHORIZATION_FAILED);
         }
-        if (query.problem().isPresent()) {
-            return refused(ErrorCode.INVALID_REQUEST);
-        }
-        return switch (query.position()) {
-            case EARLIEST ->
-                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
-            case LATEST ->
-                ends.lookup(
-                        query.partition(),
-                        query.topicId(),
-                        OffsetLookup.Which.endFor(query.isolation()),
-                        query.leaderEpoch());
-            case TIMESTAMP, MAX_TIMESTAMP -> null;
-        };
+        return query.problem().isPresent() ? refused(ErrorCode.INVALID_REQUEST) : null;
     }
 
     private static OffsetLookup refused(ErrorCode error) {

@@ -28,6 +28,7 @@ import io.tidemark.server.api.QuotaApi;
 import io.tidemark.server.api.ReadYourWritesRoute;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
+import io.tidemark.server.api.TierWaits;
 import io.tidemark.server.api.TimeSearches;
 import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.metadata.InternalTopicSpec;
@@ -44,6 +45,7 @@ public final class RequestLayer {
     private final ClientBudgets budgets;
     private final RequestMeters meters;
     private final TimeSearches timeSearches;
+    private final TimeSearches repeatedSearches;
     private final EventLoops.Loop describer;
     private final EventLoops.Loop patternWorker;
     private final BrokerApi api;
@@ -59,6 +61,7 @@ public final class RequestLayer {
         LimitFindings.report(budgets, context.health());
         LocalReplicas replicas = broker.replication().local();
         timeSearches = new TimeSearches(replicas, environment.clock(), environment.timeSearchers());
+        repeatedSearches = new TimeSearches(replicas, environment.clock(), environment.timeSearchers());
         Gauge.builder("tidemark.executor.queue.size", timeSearches, TimeSearches::underWay)
                 .description("tasks that wait for a thread")
                 .tag("pool", "tidemark-time-search")
@@ -71,7 +74,7 @@ public final class RequestLayer {
                         broker.producerIds()::allocate,
                         broker.replication().produces()::onRefused),
                 fetchApi(),
-                new OffsetsApi(OffsetsPort.of(replicas), timeSearches, EpochEndsPort.of(replicas)),
+                offsetsApi(replicas),
                 metadataApi(ports),
                 adminApi(ports),
                 ports.settings(),
@@ -82,6 +85,19 @@ public final class RequestLayer {
                 new LagApi(broker.groups(), ports.lags()),
                 new TransactionApi(broker.transactions(), context.metadata()::view, patternWorker),
                 new HealthApi(context.health()::findings));
+    }
+
+    private OffsetsApi offsetsApi(LocalReplicas replicas) {
+        OffsetsPort ends = OffsetsPort.of(replicas);
+        TierWaits waits = new TierWaits(
+                name -> replicas.partition(name)
+                        .filter(partition -> partition.tier().isTiered())
+                        .isPresent(),
+                ends,
+                repeatedSearches,
+                environment.clock(),
+                environment.scheduler());
+        return new OffsetsApi(ends, timeSearches, EpochEndsPort.of(replicas), waits);
     }
 
     private FetchApi fetchApi() {
@@ -169,6 +185,7 @@ public final class RequestLayer {
 
     void close() {
         timeSearches.close();
+        repeatedSearches.close();
         describer.close();
         patternWorker.close();
     }

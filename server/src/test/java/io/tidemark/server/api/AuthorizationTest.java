@@ -51,6 +51,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -261,10 +262,14 @@ final class AuthorizationTest {
         assertThat(shown).hasSize(2).startsWith(open).asString().doesNotContain("secret");
     }
 
-    private Call call(String operation) {
-        List<OffsetQuery> queries = Stream.of(OffsetQuery.Position.values())
+    private static List<OffsetQuery> eachOffsetQuery() {
+        return Stream.of(OffsetQuery.Position.values())
                 .map(position -> new OffsetQuery(SECRET, null, -1, position, 0))
                 .toList();
+    }
+
+    private Call call(String operation) {
+        List<OffsetQuery> queries = eachOffsetQuery();
         return switch (operation) {
             case "ProduceApi.produce" ->
                 () -> api.produce()
@@ -286,6 +291,9 @@ final class AuthorizationTest {
                 () -> errors.add(api.fetch().refuse(caller, "secret", MALFORMED).error());
             case "OffsetsApi.list" ->
                 () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
+            case "OffsetsApi.listWithin" ->
+                () -> api.offsets()
+                        .listWithin(caller, queries, Duration.ZERO, () -> true, all -> all.forEach(this::note));
             case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
             case "OffsetsApi.latest" ->
                 () -> note(api.offsets().latest(caller, SECRET, null, Isolation.READ_COMMITTED));

@@ -96,7 +96,7 @@ final class NeededLeadershipsTest {
                 needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(producedById))),
                 needs(FetchMessages.API, fetch(topic, new UUID(0, 0), index)),
                 needs(FetchMessages.API, fetch("", id, index)),
-                needs(ListOffsetsMessages.API, new ListOffsetsMessages.Request(-1, 0, List.of(listed))),
+                needs(ListOffsetsMessages.API, new ListOffsetsMessages.Request(-1, 0, List.of(listed), 0)),
                 needs(OffsetForLeaderEpochMessages.API, new OffsetForLeaderEpochMessages.Request(-1, List.of(ended))));
     }
 

@@ -10,14 +10,19 @@ import java.util.List;
 /** ListOffsets: finds offsets by position or time. */
 public final class ListOffsetsMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(2, "ListOffsets", 1, 7, 6, Request::read, Response::write);
+            new Codec<>(2, "ListOffsets", 1, 11, 6, Request::read, Response::write);
 
     private ListOffsetsMessages() {}
 
-    /** The offsets to find. */
-    public record Request(int replicaId, int isolationLevel, List<Topic> topics) {
+    /**
+     * The offsets to find.
+     *
+     * @param timeoutMs how long to wait for tiered storage; 0 leaves it to the broker
+     */
+    public record Request(int replicaId, int isolationLevel, List<Topic> topics, int timeoutMs) {
         private static Request read(WireReader in) {
-            return new Request(in.int32(), in.since(2) ? in.int8() : 0, in.structs(Topic::read));
+            return new Request(
+                    in.int32(), in.since(2) ? in.int8() : 0, in.structs(Topic::read), in.since(10) ? in.int32() : 0);
         }
     }
 
@@ -28,7 +33,10 @@ public final class ListOffsetsMessages {
         }
     }
 
-    /** One query: a time, or -1 for the end, -2 for the start, -3 for the largest timestamp. */
+    /**
+     * One query: a time, or -1 for the end, -2 for the start, -3 for the largest timestamp, -4 for the local start, -5 for the last tiered
+     * offset and -6 for the next one to upload.
+     */
     public record Partition(int partitionIndex, int currentLeaderEpoch, long timestamp) {
         private static Partition read(WireReader in) {
             return new Partition(in.int32(), in.since(4) ? in.int32() : -1, in.int64());

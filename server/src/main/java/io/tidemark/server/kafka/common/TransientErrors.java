@@ -73,7 +73,9 @@ public final class TransientErrors {
             // Java's producer before 2.0.1 ends (KAFKA-7296).
             new Rule(TxnOffsetCommitMessages.API, 1, COORDINATOR_NOT_AVAILABLE, Set.of(COORDINATOR_LOAD_IN_PROGRESS)),
             // Java's admin client 2.8 retries only what asks for new metadata.
-            rule(ListOffsetsMessages.API, LEADER_NOT_AVAILABLE, OFFSET_NOT_AVAILABLE, REQUEST_TIMED_OUT),
+            rule(ListOffsetsMessages.API, LEADER_NOT_AVAILABLE, OFFSET_NOT_AVAILABLE),
+            // A client that sends a timeout (KIP-1075) expects its code.
+            new Rule(ListOffsetsMessages.API, 9, LEADER_NOT_AVAILABLE, Set.of(REQUEST_TIMED_OUT)),
             // It goes to a leader, so clients expect no codes of the controller.
             rule(DeleteRecordsMessages.API, NOT_LEADER_OR_FOLLOWER, NOT_CONTROLLER, THROTTLING_QUOTA_EXCEEDED),
             // Nothing was changed, and Java's admin client retries no other code here.

@@ -13,6 +13,7 @@ import io.tidemark.server.api.OffsetQuery;
 import io.tidemark.server.api.OffsetQuery.Position;
 import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.common.TransientErrors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,11 +22,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves ListOffsets and OffsetForLeaderEpoch. As in {@link KafkaFetch}, replica ids make no difference. */
 final class KafkaOffsets {
-    private static final long LATEST = -1;
-    private static final long EARLIEST = -2;
-    private static final long MAX_TIMESTAMP = -3;
+    /** What the timestamps -1, -2 and so on stand for. */
+    private static final List<Special> SPECIALS = List.of(
+            new Special(Position.LATEST, 1),
+            new Special(Position.EARLIEST, 1),
+            new Special(Position.MAX_TIMESTAMP, 7),
+            new Special(Position.LOCAL_START, 8),
+            new Special(Position.LAST_TIERED, 9),
+            new Special(Position.TIER_END, 11));
 
     private final BrokerApi api;
+
+    private record Special(Position position, int firstVersion) {}
 
     KafkaOffsets(BrokerApi api) {
         this.api = api;
@@ -65,9 +73,10 @@ final class KafkaOffsets {
             }
         }
         api.offsets()
-                .list(
+                .listWithin(
                         exchange.caller(),
                         queries,
+                        Duration.ofMillis(request.timeoutMs()),
                         exchange::isWanted,
                         lookups -> exchange.respond(
                                 new ListOffsetsMessages.Response(parts.merge(
@@ -110,10 +119,8 @@ final class KafkaOffsets {
         if (timestamp >= 0) {
             return Position.TIMESTAMP;
         }
-        if (timestamp == LATEST || timestamp == EARLIEST) {
-            return timestamp == LATEST ? Position.LATEST : Position.EARLIEST;
-        }
-        return timestamp == MAX_TIMESTAMP && version >= 7 ? Position.MAX_TIMESTAMP : null;
+        Special special = timestamp < -SPECIALS.size() ? null : SPECIALS.get((int) (-timestamp - 1));
+        return special != null && version >= special.firstVersion() ? special.position() : null;
     }
 
     private static Set<TopicPartition> repeated(ListOffsetsMessages.Request request) {
@@ -136,8 +143,7 @@ final class KafkaOffsets {
             KafkaError error = DataErrors.ofOffsets(leaders.refine(query.partition(), error(lookup)));
             return noOffset(index, TransientErrors.toSend(ListOffsetsMessages.API, version, error));
         }
-        boolean isSearch = query.position() == Position.TIMESTAMP || query.position() == Position.MAX_TIMESTAMP;
-        return isSearch && !found.hasRecord()
+        return query.position().isSearch() && !found.hasRecord()
                 ? noOffset(index, KafkaError.NONE)
                 : new PartitionResult(index, KafkaError.NONE, found.timestampMs(), found.offset(), found.offsetEpoch());
     }

@@ -49,6 +49,7 @@ final class KafkaOffsetsTest {
     @CsvSource({
         "OFFSET_NOT_AVAILABLE, 7, LEADER_NOT_AVAILABLE",
         "REQUEST_TIMED_OUT, 7, LEADER_NOT_AVAILABLE",
+        "REQUEST_TIMED_OUT, 10, REQUEST_TIMED_OUT",
         "BROKER_SHUTTING_DOWN, 7, NOT_LEADER_OR_FOLLOWER",
         "OFFSET_NOT_AVAILABLE, 4, LEADER_NOT_AVAILABLE",
         "THROTTLED, 7, LEADER_NOT_AVAILABLE",
@@ -65,6 +66,17 @@ final class KafkaOffsetsTest {
         assertThat(list(6, at(0, -1), at(-1, -1), at(0, -2), at(1, -3), at(2, -4)))
                 .extracting(result -> result.errorCode().code())
                 .containsExactly(42, 3, 42, 35, 35);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-4, 8, LOCAL_START", "-5, 9, LAST_TIERED", "-6, 11, TIER_END"})
+    void shouldKnowATiersOffsetFromItsVersionOn(long timestamp, int version, OffsetLookup.Which expected) {
+        rig.ends = (partition, id, which, epoch) -> new OffsetLookup.Found(which == expected ? 20 : 3, 5, -1, 4);
+
+        assertThat(list(version, at(0, timestamp))).containsExactly(new PartitionResult(0, KafkaError.NONE, -1, 20, 4));
+        assertThat(list(version - 1, at(0, timestamp), at(1, -7), at(2, Long.MIN_VALUE)))
+                .extracting(PartitionResult::errorCode)
+                .containsOnly(KafkaError.UNSUPPORTED_VERSION);
     }
 
     @Test
@@ -96,7 +108,7 @@ final class KafkaOffsetsTest {
         return rig.send(
                         ListOffsetsMessages.API,
                         version,
-                        new Request(-1, 0, List.of(new Topic("t", List.of(partitions)))))
+                        new Request(-1, 0, List.of(new Topic("t", List.of(partitions))), 0))
                 .response()
                 .topics()
                 .get(0)
