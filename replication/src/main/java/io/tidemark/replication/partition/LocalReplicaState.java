@@ -451,10 +451,7 @@ final class LocalReplicaState {
     }
 
     private boolean awaitsTierIn(int leaderEpoch) {
-        return leader == null
-                && tier.term()
-                        .filter(term -> term.isLeader() && term.leaderEpoch() == leaderEpoch)
-                        .isPresent();
+        return leader == null && tier.isLeaderIn(leaderEpoch);
     }
 
     private Advance lead(PartitionState state, long nowNs, Runnable firstAppends) {

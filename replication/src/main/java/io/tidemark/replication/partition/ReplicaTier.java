@@ -84,6 +84,12 @@ public final class ReplicaTier {
         return Optional.ofNullable(term);
     }
 
+    /** Whether the replica is tiered and leads in that epoch, or will once it has opened the tier. */
+    public boolean isLeaderIn(int leaderEpoch) {
+        TierTerm now = term;
+        return now != null && now.isLeader() && now.leaderEpoch() == leaderEpoch;
+    }
+
     /** Whether a request has found the tier not yet open in this term. */
     public boolean isWanted() {
         return isWanted;

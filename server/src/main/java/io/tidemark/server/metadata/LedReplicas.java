@@ -4,6 +4,7 @@ import io.tidemark.coordination.controller.SupersededLeaders;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.replication.internal.tier.TierTerm;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import java.util.List;
@@ -28,7 +29,8 @@ public final class LedReplicas implements SupersededLeaders.Replicas {
     @Override
     public List<PartitionState> led() {
         return replication.replicas().partitions().stream()
-                .filter(partition -> partition.view().role() == PartitionView.Role.LEADER)
+                .filter(partition -> partition.view().role() == PartitionView.Role.LEADER
+                        || partition.tier().term().filter(TierTerm::isLeader).isPresent())
                 .flatMap(partition -> partition.state().stream())
                 .toList();
     }

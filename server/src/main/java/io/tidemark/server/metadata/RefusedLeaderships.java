@@ -68,9 +68,11 @@ public final class RefusedLeaderships {
         return refused.size();
     }
 
+    /** A leader that waits for its tier counts: no push would correct the metadata when it begins to serve. */
     private boolean takesWrites(PartitionState state) {
         return replicas.apply(state.partition())
-                .filter(replica -> replica.view().leadsIn(state.leaderEpoch()))
+                .filter(replica -> replica.view().leadsIn(state.leaderEpoch())
+                        || replica.tier().isLeaderIn(state.leaderEpoch()))
                 .filter(replica -> replica.log().end().lastEpoch() <= state.leaderEpoch())
                 .isPresent();
     }

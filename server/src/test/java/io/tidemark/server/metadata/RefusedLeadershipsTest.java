@@ -15,6 +15,7 @@ import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -77,9 +78,32 @@ final class RefusedLeadershipsTest {
         assertThat(metadata.view().partition(NAME).orElseThrow().hasLeader()).isFalse();
     }
 
+    @Test
+    void shouldShowALeaderThatWaitsForItsTier() {
+        assertThat(leadIn(6, new TierState(1, 6))).isZero();
+
+        assertThat(replica.view().leadsIn(6)).isFalse();
+        assertThat(metadata.view().partition(NAME).orElseThrow().leader()).isOne();
+    }
+
     private int leadIn(int epoch) {
+        return leadIn(epoch, TierState.NONE);
+    }
+
+    private int leadIn(int epoch, TierState tier) {
         PartitionState state = new PartitionState(
-                TOPIC_ID, NAME, 1, epoch, epoch, List.of(1), List.of(new Member(1, 1)), List.of(), 1, 1, Movement.NONE);
+                TOPIC_ID,
+                NAME,
+                1,
+                epoch,
+                epoch,
+                List.of(1),
+                List.of(new Member(1, 1)),
+                List.of(),
+                1,
+                1,
+                Movement.NONE,
+                tier);
         TopicState topic = new TopicState(NAME.topic(), TOPIC_ID, new TreeMap<>(), new TreeMap<>(Map.of(0, state)));
         ClusterUpdate update = new ClusterUpdate(false, new TreeMap<>(), 1, List.of(topic), List.of());
         metadata.apply(update, 1);
