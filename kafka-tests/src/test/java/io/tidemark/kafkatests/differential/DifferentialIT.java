@@ -116,6 +116,9 @@ class DifferentialIT {
                         "zookeeper.digest.file",
                         Files.writeString(directory.resolve("digest"), "tidemark:open-sesame")
                                 .toString(),
+                        // As the Kafka broker that it is compared with.
+                        "remote.log.storage.system.enable",
+                        "false",
                         "offsets.topic.num.partitions",
                         "1",
                         "transaction.state.log.num.partitions",
