@@ -1,0 +1,2 @@
+/** What operators can learn about tiered storage. */
+package io.tidemark.model.tier;
