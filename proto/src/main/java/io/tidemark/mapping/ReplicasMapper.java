@@ -2,6 +2,7 @@ package io.tidemark.mapping;
 
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.wire.v1.DescribeReplicasResponse;
+import java.util.Optional;
 
 /** What a broker holds, between value and message. */
 public final class ReplicasMapper {
@@ -28,6 +29,12 @@ public final class ReplicasMapper {
                     .setLogEndOffset(each.logEndOffset())
                     .setHighWatermark(each.highWatermark())
                     .setThrottled(each.throttled());
+            each.tier()
+                    .ifPresent(tier -> replica.getTierBuilder()
+                            .setLogStartOffset(tier.logStartOffset())
+                            .setLocalStartOffset(tier.localStartOffset())
+                            .setTailBytes(tier.tailBytes())
+                            .setSizeBytes(tier.sizeBytes()));
             for (BrokerReplicas.FollowerLag lag : each.followers()) {
                 replica.addFollowersBuilder()
                         .setBrokerId(lag.brokerId())
@@ -63,6 +70,12 @@ public final class ReplicasMapper {
                 wire.getFollowersList().stream()
                         .map(lag -> new BrokerReplicas.FollowerLag(
                                 lag.getBrokerId(), lag.getOffsets(), lag.getBytes(), lag.getMillis()))
-                        .toList());
+                        .toList(),
+                wire.hasTier() ? Optional.of(tier(wire.getTier())) : Optional.empty());
+    }
+
+    private static BrokerReplicas.Tier tier(DescribeReplicasResponse.Tier wire) {
+        return new BrokerReplicas.Tier(
+                wire.getLogStartOffset(), wire.getLocalStartOffset(), wire.getTailBytes(), wire.getSizeBytes());
     }
 }

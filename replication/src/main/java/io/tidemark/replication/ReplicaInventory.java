@@ -9,7 +9,9 @@ import io.tidemark.model.BrokerReplicas.FollowerLag;
 import io.tidemark.model.BrokerReplicas.Role;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.internal.tier.TierRange;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.ReplicaTier;
 import io.tidemark.replication.space.DiskLevel;
 import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.ReplicationThrottle;
@@ -82,7 +84,18 @@ public final class ReplicaInventory {
                 end.offset(),
                 highWatermark,
                 throttled,
-                followers);
+                followers,
+                partition.map(Partition::tier).filter(ReplicaTier::isTiered).map(tier -> describe(tier, log)));
+    }
+
+    private static BrokerReplicas.Tier describe(ReplicaTier tier, Log log) {
+        // Read before the log start, so that a trim in between does not look like an eviction.
+        long localStart = log.startOffset();
+        return new BrokerReplicas.Tier(
+                tier.logStartOffset(),
+                localStart,
+                tier.tailBytes(),
+                tier.range().map(TierRange::sizeBytes).orElse(UNKNOWN));
     }
 
     private Role role(Partition partition) {

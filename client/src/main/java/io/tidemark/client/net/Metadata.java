@@ -100,6 +100,12 @@ public record Metadata(
             String topicId,
             SortedMap<String, String> configs,
             SortedMap<Integer, Partition> partitions) {
+        /** Whether the topic has {@code remote.storage.enable=true}. */
+        public boolean isTiered() {
+            return Boolean.parseBoolean(
+                    configs.getOrDefault("remote.storage.enable", "").strip());
+        }
+
         /** The topic's {@code max.message.bytes}. A broker may still reject a smaller batch. */
         public int maxBatchBytes() {
             try {

@@ -85,12 +85,12 @@ public record ClusterLayout(
                     .filter(copy -> copy.role() == BrokerReplicas.Role.LEADER);
         }
 
-        /** What a new replica has to copy: the size of the leader's log, else of the largest. */
+        /** What a new replica has to copy: the leader's log, else the largest; of a tiered one only the tail. */
         public long sizeBytes() {
             return leaderCopy()
-                    .map(BrokerReplicas.Replica::sizeBytes)
+                    .map(BrokerReplicas.Replica::bytesToCopy)
                     .orElseGet(() -> copies.values().stream()
-                            .mapToLong(BrokerReplicas.Replica::sizeBytes)
+                            .mapToLong(BrokerReplicas.Replica::bytesToCopy)
                             .max()
                             .orElse(0));
         }

@@ -55,7 +55,7 @@ public record CopyProgress(ReassignmentStatus status, ClusterLayout layout, List
         return moves.stream().allMatch(Move::isKnown);
     }
 
-    /** A broker that its leader does not know as a follower yet has the whole log to copy. */
+    /** A broker that its leader does not know as a follower yet has the whole log, or its tail, to copy. */
     static long bytesLeft(ClusterLayout.Partition partition, int broker) {
         if (partition.state().isr().contains(broker)) {
             return 0;

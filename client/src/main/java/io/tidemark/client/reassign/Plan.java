@@ -24,7 +24,7 @@ public record Plan(String clusterId, List<Move> moves, List<Problem> unsatisfiab
     /**
      * A move and its cost.
      *
-     * @param sizeBytes the size of one replica
+     * @param sizeBytes what one new replica copies
      * @param reason a human-readable reason for the move
      */
     public record Move(PartitionMove move, long sizeBytes, String reason) {

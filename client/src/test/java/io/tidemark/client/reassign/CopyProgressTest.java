@@ -52,6 +52,19 @@ final class CopyProgressTest {
     }
 
     @Test
+    void shouldCountOnlyTheTailOfATieredPartition() {
+        var unfetched = new BrokerReplicas.FollowerLag(2, 0, 10 * GB, 0);
+        ClusterLayout moving = new Layouts("--")
+                .tiered(state(0, 1, List.of(2, 1), List.of(1), 1), 700, "r", unfetched)
+                .layout();
+
+        CopyProgress progress = CopyProgress.of(status(ReassignmentStatus.Step.COPYING), moving);
+
+        assertThat(progress.totalBytes()).isEqualTo(700);
+        assertThat(progress.bytesLeft()).isEqualTo(700);
+    }
+
+    @Test
     void shouldNeverSayThatNothingIsLeftBeforeItIsCopied() {
         ClusterLayout offline = new Layouts("--")
                 .put(state(0, 0, List.of(1), List.of(), 1), GB, "r")

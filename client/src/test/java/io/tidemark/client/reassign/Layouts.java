@@ -6,6 +6,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,6 +69,28 @@ final class Layouts {
         TopicPartition name = t(state.partition());
         var copy = new BrokerReplicas.Replica(
                 name, "d", BrokerReplicas.Role.LEADER, sizeBytes, sizeBytes, 0, 0, lags.length > 0, List.of(lags));
+        return put(state, copy, movedBy);
+    }
+
+    /** With a local log of 10 GB, and a tier of 500 GB. */
+    Layouts tiered(Metadata.Partition state, long tailBytes, String movedBy, BrokerReplicas.FollowerLag... lags) {
+        var tier = new BrokerReplicas.Tier(0, 5, tailBytes, 500 * GB);
+        var copy = new BrokerReplicas.Replica(
+                t(state.partition()),
+                "d",
+                BrokerReplicas.Role.LEADER,
+                10 * GB,
+                10 * GB,
+                0,
+                0,
+                false,
+                List.of(lags),
+                Optional.of(tier));
+        return put(state, copy, movedBy);
+    }
+
+    private Layouts put(Metadata.Partition state, BrokerReplicas.Replica copy, String movedBy) {
+        TopicPartition name = copy.partition();
         partitions.put(
                 name,
                 new ClusterLayout.Partition(

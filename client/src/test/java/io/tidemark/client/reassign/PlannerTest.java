@@ -30,6 +30,18 @@ final class PlannerTest {
     }
 
     @Test
+    void shouldPlanToCopyOnlyTheTailOfATieredPartition() {
+        // Its local log of 10 GB would take the target above the disk limit.
+        Layouts cluster = new Layouts("--").used(2, 85).tiered(Layouts.state(0, 0, List.of(1), List.of(1), 1), GB, "");
+
+        Plan plan = cluster.planner().decommission(Set.of(1));
+
+        assertThat(lines(plan)).containsExactly("t-0 [2]");
+        assertThat(plan.copyBytes()).isEqualTo(GB);
+        assertThat(PlanEffect.of(plan, cluster.layout()).secondsAt(GB)).isEqualTo(1);
+    }
+
+    @Test
     void shouldBalanceLeadersByTheReplicasThatMoveAnyway() {
         Layouts cluster =
                 new Layouts("----").add(GB, 3, 2).add(GB, 1, 3).add(GB, 2, 1).add(GB, 3, 1);

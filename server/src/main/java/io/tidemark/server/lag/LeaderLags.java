@@ -113,7 +113,7 @@ public final class LeaderLags {
 
     private static Lag offsets(Partition replica, Position position) {
         // The start is read first, so that it is not above the high watermark.
-        long start = replica.log().startOffset();
+        long start = replica.tier().logStartOffset();
         OffsetLookup latest = replica.consumerReads().lookup(OffsetLookup.Which.LATEST, -1);
         if (!(latest instanceof OffsetLookup.Found end)) {
             return Lag.unknown(((OffsetLookup.Refused) latest).error());
@@ -122,7 +122,8 @@ public final class LeaderLags {
         return new Lag(ErrorCode.NONE, start, end.offset(), records, records == 0 ? 0 : Lag.UNKNOWN);
     }
 
-    /** The age of the first record at or after the offset. The skipper passes, within its budget, markers and what compaction has emptied. */
+    /** The age of the first record at or after the offset. The skipper passes, within its budget, markers and what compaction has emptied.
+     * A tiered record that is not cached has no known age; the read loads it for the next measurement. */
     private long ageMs(Partition replica, long offset) {
         ConsumerFetch.Entry entry = new ConsumerFetch.Entry(replica.partition(), -1, offset, -1, 1);
         ConsumerReads.Request request =

@@ -3,7 +3,6 @@ package io.tidemark.server.metrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.core.log.LogClosedException;
-import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.Clock;
@@ -60,7 +59,7 @@ public final class BytesLeftMeter {
         try {
             return replica.followerLags(clock.monotonicNs()).stream()
                     .filter(lag -> state.isCatchingUp(lag.brokerId()))
-                    .mapToLong(BrokerReplicas.FollowerLag::bytes)
+                    .mapToLong(lag -> Math.min(lag.bytes(), replica.tier().tailBytes()))
                     .sum();
         } catch (LogClosedException movedAway) {
             return 0;

@@ -63,7 +63,7 @@ final class Census {
         PartitionState state = known.get();
         leaders++;
         PartitionView view = replica.view();
-        long stableOffset = view.lastStableOffsetFrom(replica.log().startOffset());
+        long stableOffset = view.lastStableOffsetFrom(replica.tier().logStartOffset());
         maxStableOffsetLag = Math.max(maxStableOffsetLag, view.highWatermark() - stableOffset);
         if (stableOffset < view.highWatermark()) {
             heldBackStableOffsets.put(replica.partition(), stableOffset);

@@ -21,6 +21,10 @@ public final class PartitionDetail {
             new Series(
                     "log_start_offset",
                     "first offset that may be read",
+                    p -> p.tier().logStartOffset()),
+            new Series(
+                    "local_start_offset",
+                    "first offset on this broker's disk",
                     p -> p.log().startOffset()),
             new Series(
                     "log_end_offset",

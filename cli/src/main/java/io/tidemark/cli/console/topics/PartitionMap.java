@@ -60,8 +60,16 @@ record PartitionMap(
      */
     record Broker(int id, String rack, @Nullable Status outage, String leaders, String replicas) {}
 
+    /** @param tieredSize empty unless its leader has an open tier */
     record Row(
-            int number, Link records, Status status, List<Cell> cells, String endOffset, String size, String bytesIn) {}
+            int number,
+            Link records,
+            Status status,
+            List<Cell> cells,
+            String endOffset,
+            String size,
+            String tieredSize,
+            String bytesIn) {}
 
     /** @param mark null if the broker has no replica of the partition */
     record Cell(@Nullable ReplicaMark mark) {}
@@ -184,6 +192,10 @@ record PartitionMap(
                         .toList(),
                 item.endOffset().map(Units::count).orElse(Figures.UNKNOWN),
                 item.size().map(Units::bytes).orElse(Figures.UNKNOWN),
+                item.leader
+                        .flatMap(each -> each.replica().tieredBytes())
+                        .map(Units::bytes)
+                        .orElse(""),
                 item.bytesIn().map(Figures::bytesPerSecond).orElse(Figures.UNKNOWN));
     }
 

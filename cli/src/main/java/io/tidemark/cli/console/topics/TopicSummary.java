@@ -98,6 +98,22 @@ record TopicSummary(Metadata.Topic topic, PartitionState state, Storage storage)
                 .orElse(Figures.UNKNOWN);
     }
 
+    /** Empty unless the topic is tiered. Only leaders with an open tier know it. */
+    String tieredSize() {
+        if (!topic.isTiered()) {
+            return "";
+        }
+        List<Long> reported = topic.partitions().keySet().stream()
+                .flatMap(number -> storage.leader(new TopicPartition(name(), number)).stream())
+                .flatMap(leader -> leader.replica().tieredBytes().stream())
+                .toList();
+        return reported.isEmpty()
+                ? Figures.UNKNOWN
+                : (reported.size() < topic.partitions().size() ? "≥ " : "")
+                        + Units.bytes(
+                                reported.stream().mapToLong(Long::longValue).sum());
+    }
+
     String sizeWithReplicas() {
         return totals().map(totals -> Units.bytes(totals.allReplicasBytes())).orElse(Figures.UNKNOWN);
     }

@@ -12,6 +12,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -74,6 +75,20 @@ final class Examples {
                 records - 1,
                 false,
                 List.of(lags));
+    }
+
+    static Replica tiered(String topic, int partition, long localBytes, long tieredBytes) {
+        return new Replica(
+                new TopicPartition(topic, partition),
+                "/data",
+                Role.LEADER,
+                localBytes,
+                localBytes,
+                9,
+                9,
+                false,
+                List.of(),
+                Optional.of(new BrokerReplicas.Tier(0, 5, 100, tieredBytes)));
     }
 
     static SortedMap<Integer, BrokerReplicas> onBroker1(Replica... replicas) {

@@ -60,6 +60,15 @@ final class TopicListTest {
     }
 
     @Test
+    void shouldShowTheTieredSizeBesideTheLocalOneAndMarkAnIncompleteSum() {
+        Metadata.Topic tiered = topic("t", Map.of("remote.storage.enable", "true"), List.of(healthy(0), healthy(1)));
+        Storage storage = Storage.of(
+                Examples.onBroker1(Examples.tiered("t", 0, 1_000, 5_000_000), Examples.tiered("t", 1, 1_000, -1)), 0);
+
+        assertThat(page(list("", List.of(tiered), storage))).contains("2.0 kB local, ≥ 5.0 MB tiered");
+    }
+
+    @Test
     void shouldSearchAnywhereInTheNameWhateverTheCase() {
         assertThat(names("search=+ORDER+")).containsExactly("old-Orders", "orders");
         assertThat(page(list("search=.*", TOPICS, NO_STORAGE))).contains("No topic matches");
