@@ -378,6 +378,70 @@ tests:
       - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkCertificateUnusable",alertstate="firing"})', exp_samples: []}
       - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkCertificateUnusable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkTierStoreFailing
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="TIER_STORE_FAILING"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierStoreFailing",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierStoreFailing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierNoStore
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="TIER_NO_STORE"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierNoStore",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierNoStore",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierWaiting
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tier_partitions{state="waiting"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkTierWaiting",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkTierWaiting",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierStuck
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tier_partitions{state="stuck"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierStuck",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierStuck",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierFenced
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tier_partitions{state="fenced"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierFenced",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierFenced",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierUploadLag
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="TIER_UPLOAD_LAG"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierUploadLag",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierUploadLag",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierBadObject
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tier_bad_objects_total', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkTierBadObject",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkTierBadObject",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTierOldPurge
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tier_purge_age_seconds', values: 3600x59 3601x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierOldPurge",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierOldPurge",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkZooKeeperDisconnected
     interval: 1m
     input_series:

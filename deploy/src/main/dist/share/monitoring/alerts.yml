@@ -366,6 +366,71 @@ groups:
           summary: "{{ $labels.instance }} cannot load its changed certificate files."
           runbook_url: docs/runbooks.md#tidemarkcertificateunusable
 
+  - name: tidemark-tiering
+    rules:
+      - alert: TidemarkTierStoreFailing
+        expr: tidemark_health_findings{kind="TIER_STORE_FAILING"} > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the store of tiered topics."
+          runbook_url: docs/runbooks.md#tidemarktierstorefailing
+
+      - alert: TidemarkTierNoStore
+        expr: tidemark_health_findings{kind="TIER_NO_STORE"} > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has replicas of tiered partitions, but no store."
+          runbook_url: docs/runbooks.md#tidemarktiernostore
+
+      - alert: TidemarkTierWaiting
+        expr: tidemark_tier_partitions{state="waiting"} > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} partitions on {{ $labels.instance }} are offline until they have opened their tier."
+          runbook_url: docs/runbooks.md#tidemarktierwaiting
+
+      - alert: TidemarkTierStuck
+        expr: tidemark_tier_partitions{state="stuck"} > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The tiers of {{ $value }} partitions on {{ $labels.instance }} are stuck, so their logs grow."
+          runbook_url: docs/runbooks.md#tidemarktierstuck
+
+      - alert: TidemarkTierFenced
+        expr: tidemark_tier_partitions{state="fenced"} > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Another writer has taken the tiers of {{ $value }} partitions on {{ $labels.instance }}."
+          runbook_url: docs/runbooks.md#tidemarktierfenced
+
+      - alert: TidemarkTierUploadLag
+        expr: tidemark_health_findings{kind="TIER_UPLOAD_LAG"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Uploads from {{ $labels.instance }} are more than three intervals behind."
+          runbook_url: docs/runbooks.md#tidemarktieruploadlag
+
+      - alert: TidemarkTierBadObject
+        expr: increase(tidemark_tier_bad_objects_total[15m]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has found a {{ $labels.reason }} object in the store."
+          runbook_url: docs/runbooks.md#tidemarktierbadobject
+
+      - alert: TidemarkTierOldPurge
+        expr: tidemark_tier_purge_age_seconds > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The objects of a deleted topic have been in the store for over an hour."
+          runbook_url: docs/runbooks.md#tidemarktieroldpurge
+
   - name: tidemark-zookeeper
     rules:
       - alert: TidemarkZooKeeperDisconnected

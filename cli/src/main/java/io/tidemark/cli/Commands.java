@@ -19,6 +19,7 @@ import io.tidemark.cli.quota.QuotaCommand;
 import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
+import io.tidemark.cli.tier.TierCommand;
 import io.tidemark.cli.topic.TopicCommand;
 import io.tidemark.cli.txn.TxnCommand;
 import io.tidemark.cli.user.UserCommand;
@@ -62,6 +63,7 @@ final class Commands {
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
             new Entry("cluster", "Show cluster health, and upgrade the storage format.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
+            new Entry("tier", "Set up, inspect and restore from tiered storage.", () -> TierCommand.class),
             new Entry("config", "Show and change settings and log levels.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
             new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),

@@ -41,6 +41,12 @@ public final class FindingsMapper {
             case LISTENER_MISSING -> FindingKind.FINDING_KIND_LISTENER_MISSING;
             case TIER_STORE_FAILING -> FindingKind.FINDING_KIND_TIER_STORE_FAILING;
             case TIER_STORE_UNINITIALIZED -> FindingKind.FINDING_KIND_TIER_STORE_UNINITIALIZED;
+            case TIER_STUCK -> FindingKind.FINDING_KIND_TIER_STUCK;
+            case TIER_FENCED -> FindingKind.FINDING_KIND_TIER_FENCED;
+            case TIER_WAITING -> FindingKind.FINDING_KIND_TIER_WAITING;
+            case TIER_UPLOAD_LAG -> FindingKind.FINDING_KIND_TIER_UPLOAD_LAG;
+            case TIER_OLD_PURGE -> FindingKind.FINDING_KIND_TIER_OLD_PURGE;
+            case TIER_NO_STORE -> FindingKind.FINDING_KIND_TIER_NO_STORE;
             case OTHER -> FindingKind.FINDING_KIND_UNSPECIFIED;
         };
     }
@@ -57,6 +63,12 @@ public final class FindingsMapper {
             case FINDING_KIND_LISTENER_MISSING -> Finding.Kind.LISTENER_MISSING;
             case FINDING_KIND_TIER_STORE_FAILING -> Finding.Kind.TIER_STORE_FAILING;
             case FINDING_KIND_TIER_STORE_UNINITIALIZED -> Finding.Kind.TIER_STORE_UNINITIALIZED;
+            case FINDING_KIND_TIER_STUCK -> Finding.Kind.TIER_STUCK;
+            case FINDING_KIND_TIER_FENCED -> Finding.Kind.TIER_FENCED;
+            case FINDING_KIND_TIER_WAITING -> Finding.Kind.TIER_WAITING;
+            case FINDING_KIND_TIER_UPLOAD_LAG -> Finding.Kind.TIER_UPLOAD_LAG;
+            case FINDING_KIND_TIER_OLD_PURGE -> Finding.Kind.TIER_OLD_PURGE;
+            case FINDING_KIND_TIER_NO_STORE -> Finding.Kind.TIER_NO_STORE;
             case FINDING_KIND_UNSPECIFIED, UNRECOGNIZED -> Finding.Kind.OTHER;
         };
     }

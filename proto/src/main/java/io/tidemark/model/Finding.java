@@ -30,6 +30,18 @@ public record Finding(Kind kind, String subject, String text) {
         /** Its store of tiered topics is down, slow or full, denies access, or is the wrong bucket; the subject says which. */
         TIER_STORE_FAILING,
         /** Its store has no marker of this cluster, which has no tiered topic yet. */
-        TIER_STORE_UNINITIALIZED
+        TIER_STORE_UNINITIALIZED,
+        /** A partition's tier is unreadable or does not fit its log, so nothing is uploaded. */
+        TIER_STUCK,
+        /** A partition's tier has a higher writer than its leader, so nothing is uploaded. */
+        TIER_FENCED,
+        /** A partition is offline until its leader has opened its tier. */
+        TIER_WAITING,
+        /** A partition's uploads are more than three intervals behind. */
+        TIER_UPLOAD_LAG,
+        /** The objects of a deleted topic are still in the store after an hour. */
+        TIER_OLD_PURGE,
+        /** A broker has replicas of tiered partitions, but no store. */
+        TIER_NO_STORE
     }
 }

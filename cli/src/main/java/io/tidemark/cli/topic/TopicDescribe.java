@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
@@ -22,7 +23,10 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic describe}. */
 @Command(
         name = "describe",
-        description = "Show a topic's settings, leaders and in-sync replicas.",
+        description = {
+            "Show a topic's settings, leaders and in-sync replicas.",
+            "For a tiered topic, also each partition's local and tiered size."
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark topic describe orders", "  tidemark topic describe orders -o json"})
 public final class TopicDescribe implements Callable<Integer> {
@@ -49,12 +53,15 @@ public final class TopicDescribe implements Callable<Integer> {
         List<String> head = new ArrayList<>();
         head.add("topic " + topic.name() + ", id " + topic.topicId());
         topic.configs().forEach((key, value) -> head.add("  " + key + "=" + value));
-        output.output()
-                .tree(
-                        json(topic),
-                        head,
-                        listing(topic.name()),
-                        topic.partitions().values());
+        Output out = output.output();
+        JsonObject json = json(topic);
+        Listing<Metadata.Partition> listing = listing(topic.name());
+        if (topic.isTiered()) {
+            TierSizes sizes = cluster.talk(admin -> TierSizes.read(cluster, admin, topic, out));
+            sizes.addTo(json);
+            listing = sizes.addTo(listing);
+        }
+        out.tree(json, head, listing, topic.partitions().values());
         return ExitCode.OK;
     }
 

@@ -65,6 +65,8 @@ final class ProfileTest {
             "reassign pause",
             "reassign resume",
             "reassign throttle",
+            "tier init",
+            "tier restore",
             "topic add-partitions",
             "topic adopt",
             "topic alter",

@@ -117,6 +117,11 @@ public final class Admin implements AutoCloseable {
         return transactions;
     }
 
+    /** Returns the operations on tiered storage, which are usable until this client is closed. */
+    public TierAdmin tiers() {
+        return new TierAdmin(calls);
+    }
+
     /** Returns the cluster's metadata, with all topics. */
     public CompletableFuture<Metadata> describeCluster() {
         return calls.metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.ALL));

@@ -91,7 +91,19 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A broker's store of tiered topics is down, slow or full, denies access, or is the wrong bucket; the subject says which. */
         TIER_STORE_FAILING,
         /** A warning, so that a store can be added by a rolling restart: it has no marker yet, and no topic is tiered. */
-        TIER_STORE_UNINITIALIZED
+        TIER_STORE_UNINITIALIZED,
+        /** A partition's tier is unreadable or does not fit its log, so nothing is uploaded. */
+        TIER_STUCK,
+        /** A partition's tier has a higher writer than its leader, so nothing is uploaded. */
+        TIER_FENCED,
+        /** A partition is offline until its leader has opened its tier. */
+        TIER_WAITING,
+        /** A warning: a partition's uploads are more than three intervals behind. */
+        TIER_UPLOAD_LAG,
+        /** A warning: the objects of a deleted topic are still in the store after an hour. */
+        TIER_OLD_PURGE,
+        /** A warning, so that a rolling restart can correct it: a broker has replicas of tiered partitions, but no store. */
+        TIER_NO_STORE
     }
 
     /**
@@ -139,6 +151,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.REPLACED_INTERNAL_TOPIC
                     || problem.kind() == Kind.LISTENER_MISSING
                     || problem.kind() == Kind.TIER_STORE_UNINITIALIZED
+                    || problem.kind() == Kind.TIER_UPLOAD_LAG
+                    || problem.kind() == Kind.TIER_OLD_PURGE
+                    || problem.kind() == Kind.TIER_NO_STORE
                     || problem.kind() == Kind.OTHER;
             (isWarning ? warned : all).add(problem);
         }

@@ -43,6 +43,12 @@ final class ReportedProblems {
             case LISTENER_MISSING -> ClusterHealth.Kind.LISTENER_MISSING;
             case TIER_STORE_FAILING -> ClusterHealth.Kind.TIER_STORE_FAILING;
             case TIER_STORE_UNINITIALIZED -> ClusterHealth.Kind.TIER_STORE_UNINITIALIZED;
+            case TIER_STUCK -> ClusterHealth.Kind.TIER_STUCK;
+            case TIER_FENCED -> ClusterHealth.Kind.TIER_FENCED;
+            case TIER_WAITING -> ClusterHealth.Kind.TIER_WAITING;
+            case TIER_UPLOAD_LAG -> ClusterHealth.Kind.TIER_UPLOAD_LAG;
+            case TIER_OLD_PURGE -> ClusterHealth.Kind.TIER_OLD_PURGE;
+            case TIER_NO_STORE -> ClusterHealth.Kind.TIER_NO_STORE;
             case OTHER -> ClusterHealth.Kind.OTHER;
         };
     }

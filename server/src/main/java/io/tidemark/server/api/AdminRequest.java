@@ -40,6 +40,8 @@ import io.tidemark.wire.v1.RemoveStraysRequest;
 import io.tidemark.wire.v1.RemoveStraysResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.ResignControllerResponse;
+import io.tidemark.wire.v1.RestoreTierRequest;
+import io.tidemark.wire.v1.RestoreTierResponse;
 import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TopicPartition;
 import io.tidemark.wire.v1.TransferLeaderRequest;
@@ -86,6 +88,11 @@ public final class AdminRequest<Q, A extends Message> {
             "AdoptTopic",
             AdoptTopicResponse.getDefaultInstance(),
             alterClusterAnd(onTopic(Operation.CREATE, AdoptTopicRequest::getName)));
+    public static final AdminRequest<RestoreTierRequest, RestoreTierResponse> RESTORE_TIER = new AdminRequest<>(
+            "RestoreTier",
+            RestoreTierResponse.getDefaultInstance(),
+            alterClusterAnd((caller, request) -> caller.refusal(Operation.CREATE, request.getName())
+                    .or(() -> caller.refusal(Operation.ALTER_CONFIGS, request.getName()))));
     public static final AdminRequest<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = new AdminRequest<>(
             "RemoveStrays",
             RemoveStraysResponse.getDefaultInstance(),
@@ -157,6 +164,7 @@ public final class AdminRequest<Q, A extends Message> {
             DELETE_TOPIC,
             DELETE_RECORDS,
             ADOPT_TOPIC,
+            RESTORE_TIER,
             REMOVE_STRAYS,
             TRANSFER_LEADER,
             ELECT_LEADERS,

@@ -2,6 +2,7 @@ package io.tidemark.server.api;
 
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.TierRestore;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
@@ -21,6 +22,7 @@ import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.TierRestoreMapper;
 import io.tidemark.wire.v1.AddPartitionsResponse;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
@@ -116,6 +118,15 @@ public final class ControllerCalls {
             deleteTopic(AdminRequest.DELETE_TOPIC),
             deleteTopic(AdminRequest.VALIDATE_DELETE_TOPIC),
             ADOPT_TOPIC,
+            ControllerCall.of(
+                    AdminRequest.RESTORE_TIER,
+                    (request, context) -> {
+                        TierRestore wanted = TierRestoreMapper.fromWire(request);
+                        return token ->
+                                new ClusterEvent.TierRestoreRequested(token, wanted, effect(request.getValidateOnly()));
+                    },
+                    Answer.TierRestored.class,
+                    TierRestoreMapper::toWire),
             REMOVE_STRAYS,
             ofTopicConfigs(AdminRequest.ALTER_TOPIC, (request, context) -> alterTopic(request)),
             ofTopicConfigs(AdminRequest.RECONFIGURE_TOPIC, (request, context) -> reconfigureTopic(request)),

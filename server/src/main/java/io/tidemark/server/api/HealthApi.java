@@ -3,12 +3,19 @@ package io.tidemark.server.api;
 import io.tidemark.model.Access;
 import io.tidemark.model.Finding;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Reports what this broker's components find wrong. */
 public final class HealthApi {
-    private static final Finding HIDDEN_TRANSACTION = new Finding(
-            Finding.Kind.HANGING_TRANSACTION, "", "a transaction is hanging in a topic that you may not describe");
+    /** The kinds whose subject is a topic or a partition, and what they say without it. */
+    private static final Map<Finding.Kind, String> ABOUT_TOPICS = Map.of(
+            Finding.Kind.HANGING_TRANSACTION, "a transaction is hanging",
+            Finding.Kind.TIER_STUCK, "a tier is stuck",
+            Finding.Kind.TIER_FENCED, "a tier is fenced",
+            Finding.Kind.TIER_WAITING, "a partition waits for its tier",
+            Finding.Kind.TIER_UPLOAD_LAG, "uploads lag",
+            Finding.Kind.TIER_OLD_PURGE, "a purge is overdue");
 
     private final Supplier<List<Finding>> findings;
 
@@ -20,13 +27,15 @@ public final class HealthApi {
     public List<Finding> describe(Caller caller) throws NotAuthorizedException {
         NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.DESCRIBE)));
         return findings.get().stream()
-                .map(finding -> namesHiddenTopic(finding, caller) ? HIDDEN_TRANSACTION : finding)
+                .map(finding -> shownTo(caller, finding))
                 .distinct()
                 .toList();
     }
 
-    private static boolean namesHiddenTopic(Finding finding, Caller caller) {
-        return finding.kind() == Finding.Kind.HANGING_TRANSACTION
-                && !caller.sees(finding.subject().split("/", -1)[0]);
+    private static Finding shownTo(Caller caller, Finding finding) {
+        String anonymous = ABOUT_TOPICS.get(finding.kind());
+        return anonymous == null || caller.sees(finding.subject().split("/", -1)[0])
+                ? finding
+                : new Finding(finding.kind(), "", anonymous + " in a topic that you may not describe");
     }
 }

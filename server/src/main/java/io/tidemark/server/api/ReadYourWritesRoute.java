@@ -18,6 +18,8 @@ import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.RestoreTierRequest;
+import io.tidemark.wire.v1.RestoreTierResponse;
 import io.tidemark.wire.v1.UpgradeFormatResponse;
 import java.time.Duration;
 import java.util.Collection;
@@ -111,6 +113,12 @@ public final class ReadYourWritesRoute implements AdminRoute {
                     .filter(topic -> adopted.getPartitionsList().stream()
                             .allMatch(each -> topic.partitions().containsKey(each.getPartition())))
                     .isPresent();
+        } else if (request instanceof RestoreTierRequest restore && response instanceof RestoreTierResponse restored) {
+            return ofTopic(
+                    restore.getName(),
+                    topic -> topic.partitions().size() >= restore.getPartitions()
+                            && topic.partitions().values().stream()
+                                    .allMatch(each -> each.tier().generation() >= restored.getGeneration()));
         } else if (request instanceof AddPartitionsRequest growth) {
             return ofTopic(growth.getName(), topic -> topic.partitions().size() >= growth.getTotal());
         } else if (request instanceof DeleteTopicRequest deletion) {

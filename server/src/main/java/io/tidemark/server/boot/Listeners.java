@@ -6,6 +6,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.TierApi;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.grpc.ClientLimits;
@@ -22,6 +23,7 @@ import io.tidemark.server.grpc.control.FindingService;
 import io.tidemark.server.grpc.control.LagService;
 import io.tidemark.server.grpc.control.QuotaService;
 import io.tidemark.server.grpc.control.SettingsService;
+import io.tidemark.server.grpc.control.TierService;
 import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
@@ -58,6 +60,7 @@ final class Listeners {
     private final PlainService plain;
     private final ClientBudgets budgets;
     private final BrokerApi api;
+    private final TierApi tiers;
     private final GroupMethods groupMethods;
     private final Health health;
     private final GrpcListeners listeners;
@@ -77,6 +80,7 @@ final class Listeners {
         BrokerConfig config = host.config();
         BrokerRuntime runtime = host.runtime();
         api = components.requests().api();
+        tiers = components.requests().tiers();
         budgets = components.requests().budgets();
         StreamContext clients = new StreamContext(
                 new OpenStreams(budgets.responseBytes()::add),
@@ -140,6 +144,7 @@ final class Listeners {
                 new AclService(api.acls(), clients),
                 new UserService(api.users(), clients),
                 new QuotaService(api.quotas(), clients),
+                new TierService(tiers, clients),
                 plain));
         return new GrpcListeners.Services(
                 services,

@@ -182,6 +182,7 @@ final class Telemetry implements BrokerObserver {
                         broker.readiness()::missing,
                         replicas::partitions,
                         () -> replicas.strays().size(),
+                        broker.health()::findings,
                         lag),
                 metadata,
                 elections,

@@ -28,6 +28,7 @@ import io.tidemark.server.api.QuotaApi;
 import io.tidemark.server.api.ReadYourWritesRoute;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
+import io.tidemark.server.api.TierApi;
 import io.tidemark.server.api.TierWaits;
 import io.tidemark.server.api.TimeSearches;
 import io.tidemark.server.api.TransactionApi;
@@ -48,7 +49,9 @@ public final class RequestLayer {
     private final TimeSearches repeatedSearches;
     private final EventLoops.Loop describer;
     private final EventLoops.Loop patternWorker;
+    private final EventLoops.Loop tierInspector;
     private final BrokerApi api;
+    private final TierApi tiers;
 
     RequestLayer(BrokerContext context, BrokerAssembly broker, RequestPorts ports) {
         this.context = context;
@@ -85,6 +88,10 @@ public final class RequestLayer {
                 new LagApi(broker.groups(), ports.lags()),
                 new TransactionApi(broker.transactions(), context.metadata()::view, patternWorker),
                 new HealthApi(context.health()::findings));
+        tierInspector = environment.loops().open("tier-inspector");
+        TierOverview overview = new TierOverview(context, broker);
+        overview.publish();
+        tiers = new TierApi(overview, context.metadata()::view, environment.clock(), describer, tierInspector);
     }
 
     private OffsetsApi offsetsApi(LocalReplicas replicas) {
@@ -165,6 +172,11 @@ public final class RequestLayer {
         return api;
     }
 
+    /** Served over gRPC only. */
+    public TierApi tiers() {
+        return tiers;
+    }
+
     /** For one fetch session, which must close it. */
     public <T> FetchWatch<T> newFetchWatch() {
         return new FetchWatch<>(broker.replication().watches());
@@ -188,5 +200,6 @@ public final class RequestLayer {
         repeatedSearches.close();
         describer.close();
         patternWorker.close();
+        tierInspector.close();
     }
 }

@@ -29,6 +29,7 @@ import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import io.tidemark.wire.v1.QuotaServiceGrpc;
 import io.tidemark.wire.v1.SettingsServiceGrpc;
+import io.tidemark.wire.v1.TierServiceGrpc;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
@@ -80,6 +81,7 @@ final class AccessRules implements ServerInterceptor {
                 PlainServiceGrpc.getSubscribeMethod()));
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         all.open(SettingsServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(TierServiceGrpc.getServiceDescriptor().getMethods());
         all.open(TransactionServiceGrpc.getServiceDescriptor().getMethods());
         // The service does not start unless each of these is an AdminRequest.
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());

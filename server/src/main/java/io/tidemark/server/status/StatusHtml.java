@@ -2,6 +2,7 @@ package io.tidemark.server.status;
 
 import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Finding;
 import io.tidemark.model.PartitionState;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LagSample;
@@ -42,6 +43,7 @@ public final class StatusHtml {
         page.text("Tidemark broker " + self.brokerId()).markup("</h1>\n");
         verdict(page, report);
         self(page, report);
+        findings(page, self.findings());
         office(page, report);
         brokers(page, report);
         troubles(page, report.troubles());
@@ -98,6 +100,17 @@ public final class StatusHtml {
                                 : "broker " + told.controllerId() + ", controller epoch " + told.controllerEpoch(),
                 "Last update",
                         told.ageMs() < 0 ? "never" : age(told.ageMs()) + " ago (updates are sent only on changes)"));
+    }
+
+    private static void findings(HtmlText page, List<Finding> findings) {
+        if (!findings.isEmpty()) {
+            page.heading("Health findings");
+            page.table(
+                    List.of("Kind", "Finding"),
+                    findings.stream()
+                            .map(each -> List.of(each.kind().name(), each.text()))
+                            .toList());
+        }
     }
 
     private static void office(HtmlText page, StatusReport report) {

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Finding;
 import io.tidemark.model.PartitionState;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LagSample;
@@ -58,6 +59,15 @@ public final class StatusJson {
         json.put("replicas", self.replicas());
         json.put("leaders", self.leaders());
         json.put("strays", self.strays());
+        json.put("findings", self.findings().stream().map(StatusJson::finding).toList());
+        return json;
+    }
+
+    private static Map<String, Object> finding(Finding finding) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("kind", finding.kind().name());
+        json.put("subject", finding.subject());
+        json.put("text", finding.text());
         return json;
     }
 

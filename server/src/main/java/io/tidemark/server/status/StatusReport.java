@@ -1,6 +1,7 @@
 package io.tidemark.server.status;
 
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Finding;
 import io.tidemark.server.lag.LagSample;
 import java.util.List;
 import java.util.SortedMap;
@@ -57,6 +58,7 @@ public record StatusReport(
      * @param replicas that it holds
      * @param leaders of these those that it leads
      * @param strays logs that the cluster does not place here; kept, not served
+     * @param findings what it reports to cluster health
      */
     public record Self(
             int brokerId,
@@ -68,7 +70,8 @@ public record StatusReport(
             List<String> missing,
             int replicas,
             int leaders,
-            int strays) {}
+            int strays,
+            List<Finding> findings) {}
 
     /**
      * The source of what is shown of the cluster.

@@ -1,6 +1,7 @@
 package io.tidemark.server.status;
 
 import io.tidemark.coordination.cluster.ClusterState;
+import io.tidemark.model.Finding;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.runtime.Clock;
@@ -39,6 +40,7 @@ public final class StatusSource {
             Supplier<List<String>> missing,
             Supplier<List<Partition>> replicas,
             IntSupplier strays,
+            Supplier<List<Finding>> findings,
             Supplier<LagSample> lag) {}
 
     /** @param controller what this broker knows as the controller; empty when it is not in office */
@@ -85,7 +87,8 @@ public final class StatusSource {
                 own.missing().get(),
                 replicas.size(),
                 (int) leaders,
-                own.strays().getAsInt());
+                own.strays().getAsInt(),
+                own.findings().get());
     }
 
     private static StatusReport.Office office(ClusterState state) {

@@ -65,7 +65,8 @@ final class HttpEndpointIT {
     private static StatusReport report() {
         return new StatusReport(
                 0,
-                new StatusReport.Self(4, -1, "c", "v", BrokerState.STARTING, "SUSPENDED", List.of(), 0, 0, 0),
+                new StatusReport.Self(
+                        4, -1, "c", "v", BrokerState.STARTING, "SUSPENDED", List.of(), 0, 0, 0, List.of()),
                 new StatusReport.Told(-1, -1, -1),
                 new TreeMap<>(),
                 Troubles.of(ClusterView.EMPTY),

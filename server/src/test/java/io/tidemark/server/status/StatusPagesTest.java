@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.tidemark.groups.GroupState;
+import io.tidemark.model.Finding;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
@@ -39,7 +40,18 @@ final class StatusPagesTest {
     private static StatusReport report(ClusterView view, List<String> missing, StatusReport.@Nullable Office office) {
         return new StatusReport(
                 1_700_000_000_123L,
-                new StatusReport.Self(1, 101, "<cluster>", "1.2&3", BrokerState.RUNNING, "CONNECTED", missing, 5, 2, 1),
+                new StatusReport.Self(
+                        1,
+                        101,
+                        "<cluster>",
+                        "1.2&3",
+                        BrokerState.RUNNING,
+                        "CONNECTED",
+                        missing,
+                        5,
+                        2,
+                        1,
+                        List.of(new Finding(Finding.Kind.TIER_STUCK, "t/0", "it is stuck"))),
                 new StatusReport.Told(2, 3, 61_000),
                 view.brokers(),
                 Troubles.of(view),
@@ -54,6 +66,11 @@ final class StatusPagesTest {
                         7,
                         List.of()),
                 office);
+    }
+
+    @Test
+    void shouldShowTheBrokersFindings() {
+        assertThat(StatusHtml.of(report(view(), List.of(), null))).contains("<td>TIER_STUCK</td><td>it is stuck</td>");
     }
 
     @Test
@@ -221,7 +238,8 @@ final class StatusPagesTest {
         assertThat(json)
                 .startsWith(
                         "{\"atMs\":1700000000123,\"broker\":{\"id\":1,\"epoch\":101,\"clusterId\":\"\\u003ccluster\\u003e\"")
-                .contains("\"ready\":false,\"missing\":[\"not yet\"],\"replicas\":5,\"leaders\":2,\"strays\":1}")
+                .contains("\"ready\":false,\"missing\":[\"not yet\"],\"replicas\":5,\"leaders\":2,\"strays\":1,"
+                        + "\"findings\":[{\"kind\":\"TIER_STUCK\",\"subject\":\"t/0\",\"text\":\"it is stuck\"}]}")
                 .contains("\"controller\":{\"id\":2,\"epoch\":3,\"toldMsAgo\":61000}")
                 .contains(
                         "{\"topic\":\"orders\",\"partition\":0,\"trouble\":\"OFFLINE\",\"leader\":-1,\"leaderEpoch\":7,"

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 
 /** The verdict of {@code cluster health} in words: its problems by kind, each with what to do. */
 record Verdict(Status status, String summary, List<Group> groups) {
+    private static final Advice DISAGREEMENT = new Advice(
+            "Brokers disagree", "This is normal just after a change. If it lasts, see the broker's log.", "");
+
     private static final int EXAMPLES = 3;
 
     private static final Set<Kind> LOST_BROKER =
@@ -133,11 +136,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
                         "Shorten retention, add space or move replicas:",
                         "tidemark broker log-dirs");
             case OVER_CAPACITY -> new Advice("Too many replicas", "Add a broker, or rebalance under Moves.", "");
-            case DISAGREEMENT ->
-                new Advice(
-                        "Brokers disagree",
-                        "This is normal just after a change. If it lasts, see the broker's log.",
-                        "");
+            case DISAGREEMENT -> DISAGREEMENT;
             case COORDINATOR_UNAVAILABLE -> new Advice("Coordinator unavailable", "See the broker's log.", "");
             case HANGING_TRANSACTION ->
                 new Advice("Hanging transaction", "Readers of committed records wait until it is aborted.", "");
@@ -147,8 +146,14 @@ record Verdict(Status status, String summary, List<Group> groups) {
                 new Advice("Token keys unavailable", "Check the issuer and the way to it.", "");
             case WEAK_INTERNAL_TOPIC, REPLACED_INTERNAL_TOPIC -> new Advice("Internal topic at risk", "", "");
             case LISTENER_MISSING -> new Advice("Listener missing", "", "");
-            case TIER_STORE_FAILING, TIER_STORE_UNINITIALIZED -> new Advice("Tiered storage unavailable", "", "");
+            case TIER_STORE_FAILING, TIER_STORE_UNINITIALIZED, TIER_NO_STORE -> ofTier("Tiered storage unavailable");
+            case TIER_STUCK, TIER_FENCED, TIER_WAITING -> ofTier("Tier out of service");
+            case TIER_UPLOAD_LAG, TIER_OLD_PURGE -> ofTier("Tiered storage behind");
             case OTHER -> new Advice("Reported by a newer broker", "", "");
         };
+    }
+
+    private static Advice ofTier(String heading) {
+        return new Advice(heading, "See the state of the store and of each partition:", "tidemark tier status");
     }
 }

@@ -1,0 +1,2 @@
+/** {@code tidemark tier}: tiered storage, through the brokers. */
+package io.tidemark.cli.tier;
