@@ -36,3 +36,10 @@
 
     - name: Restart
       ansible.builtin.import_role: {name: tidemark, tasks_from: restart}
+
+- name: Initialize the store
+  hosts: brokers[0]
+  become: true
+  tasks:
+    - name: Initialize
+      ansible.builtin.import_role: {name: tidemark, tasks_from: tier-init}

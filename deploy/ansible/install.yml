@@ -22,6 +22,13 @@
   any_errors_fatal: true
   roles: [tidemark]
 
+- name: Initialize the store
+  hosts: brokers[0]
+  become: true
+  tasks:
+    - name: Initialize
+      ansible.builtin.import_role: {name: tidemark, tasks_from: tier-init}
+
 - name: Set up Prometheus
   hosts: monitoring
   become: true

@@ -27,6 +27,14 @@ tidemark_kafka_protocol: ""
 tidemark_kafka_listeners: []
 tidemark_rack: ""
 tidemark_log_dirs: [/var/lib/tidemark/data]
+# The store of tiered topics: s3://bucket/prefix, or file:///directory on a file system that all brokers have mounted. Empty for none.
+# Earlier releases refuse it, so set it only after upgrading.
+tidemark_store_url: ""
+# Amazon S3 needs the region, other stores their address.
+tidemark_store_region: ""
+tidemark_store_endpoint: ""
+# A file on this machine with aws_access_key_id and aws_secret_access_key, which ansible-vault may encrypt; or "instance" for the hosts' own role.
+tidemark_store_credentials: "{{ tidemark_secrets_dir }}/store.credentials"
 # Further keys of server.properties; they win over the template's.
 tidemark_settings: {}
 # A size such as 6g. Empty: an eighth of the memory, from 4 to 8 GiB.

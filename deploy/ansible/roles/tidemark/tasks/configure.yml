@@ -10,6 +10,9 @@
 - name: Install the files of the Kafka listeners
   ansible.builtin.import_tasks: listener-files.yml
 
+- name: Install the files of the store
+  ansible.builtin.import_tasks: store.yml
+
 - name: Write the broker configuration
   ansible.builtin.template:
     src: "{{ item.path | basename }}.j2"
