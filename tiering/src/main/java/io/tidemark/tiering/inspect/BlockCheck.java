@@ -1,6 +1,5 @@
 package io.tidemark.tiering.inspect;
 
-import io.tidemark.core.log.LeaderEpochs.EpochStart;
 import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.RecordBatch;
@@ -40,23 +39,13 @@ record BlockCheck(Manifest head, Extent part, List<Trailer.Block> blocks) {
                 return Optional.of("the batch at offset " + batch.baseOffset() + " lies before the block");
             }
             end = batch.nextOffset();
-            if (end > head.startOffset() && batch.partitionLeaderEpoch() != epochAt(batch.lastOffset())) {
+            if (end > head.startOffset() && batch.partitionLeaderEpoch() != head.epochAt(batch.lastOffset())) {
                 return Optional.of("the batch at offset " + batch.baseOffset() + " has leader epoch "
-                        + batch.partitionLeaderEpoch() + ", but the manifest says " + epochAt(batch.lastOffset()));
+                        + batch.partitionLeaderEpoch() + ", but the manifest says " + head.epochAt(batch.lastOffset()));
             }
         }
         return end == blocks.get(index).endOffset()
                 ? Optional.empty()
                 : Optional.of("its last batch ends at offset " + (end - 1));
-    }
-
-    private int epochAt(long offset) {
-        List<EpochStart> epochs = head.epochs();
-        for (int i = epochs.size() - 1; i >= 0; i--) {
-            if (epochs.get(i).startOffset() <= offset) {
-                return epochs.get(i).epoch();
-            }
-        }
-        return RecordBatch.NO_EPOCH;
     }
 }
