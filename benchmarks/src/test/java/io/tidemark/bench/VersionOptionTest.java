@@ -8,6 +8,7 @@ import io.tidemark.bench.groups.GroupCompare;
 import io.tidemark.bench.logs.LogCompare;
 import io.tidemark.bench.opening.LogOpen;
 import io.tidemark.bench.pauses.LogPauses;
+import io.tidemark.bench.tiering.TieringCompare;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,8 @@ final class VersionOptionTest {
                 GroupCompare.class,
                 LogCompare.class,
                 LogOpen.class,
-                LogPauses.class
+                LogPauses.class,
+                TieringCompare.class
             })
     void shouldPrintAVersion(Class<?> command) {
         StringWriter out = new StringWriter();

@@ -95,6 +95,23 @@ public final class Brokers {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
+    /** What a broker's heap holds after a full collection. */
+    public long liveHeapBytes(int broker) throws IOException {
+        Process jcmd = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        String.valueOf(contender.brokerPids().get(broker)),
+                        "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start();
+        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return histogram
+                .lines()
+                .filter(line -> line.startsWith("Total"))
+                .map(line -> Long.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
+                .findFirst()
+                .orElseThrow(() -> new JobFailure("jcmd printed no histogram: " + histogram));
+    }
+
     /** The metrics of a broker of Tidemark, in Prometheus' text format. */
     public String metrics(int broker) throws IOException {
         String address = JsonParser.parseString(Files.readString(data.resolve("cluster.json")))

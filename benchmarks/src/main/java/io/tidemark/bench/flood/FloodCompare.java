@@ -2,6 +2,7 @@ package io.tidemark.bench.flood;
 
 import io.tidemark.bench.compare.Brokers;
 import io.tidemark.bench.flood.Site.Reading;
+import io.tidemark.bench.report.Figures;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
 import java.io.IOException;

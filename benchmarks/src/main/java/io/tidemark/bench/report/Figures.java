@@ -1,7 +1,5 @@
-package io.tidemark.bench.flood;
+package io.tidemark.bench.report;
 
-import io.tidemark.bench.report.Columns;
-import io.tidemark.bench.report.Spread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,16 +8,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The figures of all rounds, by row and column, both in the order of their first figure. Pure. */
-final class Figures {
+public final class Figures {
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
 
-    void add(String row, String column, double value) {
+    public void add(String row, String column, double value) {
         rows.computeIfAbsent(row, unused -> new LinkedHashMap<>())
                 .computeIfAbsent(column, unused -> new ArrayList<>())
                 .add(value);
     }
 
-    Columns table() {
+    public Columns table() {
         List<String> columns = rows.values().stream()
                 .flatMap(row -> row.keySet().stream())
                 .distinct()

@@ -1,0 +1,171 @@
+package io.tidemark.bench.tiering;
+
+import io.tidemark.bench.compare.Brokers;
+import io.tidemark.runtime.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** A running cluster of either system, with Kafka's admin client and producer. */
+final class Site {
+    static final int RECORD_BYTES = 1024;
+    static final int RECORDS_PER_MIB = 1024;
+
+    private static final int BATCH_BYTES = 256 << 10;
+    private static final int RECORDS_PER_RUN = 240;
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+    private static final Duration SETTLED_AFTER = Duration.ofMillis(800);
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    final String system;
+    final Brokers brokers;
+    final Clock clock;
+
+    private final Admin admin;
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final byte[] value = new byte[RECORD_BYTES];
+
+    record Topic(String name, int partitions) {
+        List<TopicPartition> all() {
+            return IntStream.range(0, partitions)
+                    .mapToObj(index -> new TopicPartition(name, index))
+                    .toList();
+        }
+    }
+
+    /** Starts the brokers. They end with this process at the latest. */
+    Site(String system, Brokers brokers, Clock clock) throws IOException, InterruptedException {
+        this.system = system;
+        this.brokers = brokers;
+        this.clock = clock;
+        brokers.start();
+        admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()));
+        producer = new KafkaProducer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        brokers.kafkaBootstrap(),
+                        "batch.size",
+                        BATCH_BYTES,
+                        "send.buffer.bytes",
+                        -1),
+                new ByteArraySerializer(),
+                new ByteArraySerializer());
+        new Random(1).nextBytes(value);
+    }
+
+    static double mibPerSecond(long records, long elapsedNs) {
+        return records * 1e9 / RECORDS_PER_MIB / (double) elapsedNs;
+    }
+
+    /** @param configs KEY=VALUE. The first partition's leader is broker 1 */
+    Topic create(String name, int partitions, int replicas, List<String> configs)
+            throws ExecutionException, InterruptedException {
+        Map<Integer, List<Integer>> assignment = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            assignment.put(
+                    partition,
+                    IntStream.range(partition, partition + replicas)
+                            .mapToObj(index -> index % 3 + 1)
+                            .toList());
+        }
+        Map<String, String> all = new HashMap<>(Map.of(
+                "min.insync.replicas",
+                Integer.toString(Math.min(2, replicas)),
+                "retention.ms",
+                "-1",
+                "file.delete.delay.ms",
+                "0"));
+        configs.forEach(each -> all.put(each.split("=", -1)[0], each.split("=", -1)[1]));
+        admin.createTopics(List.of(new NewTopic(name, assignment).configs(all)))
+                .all()
+                .get();
+        producer.partitionsFor(name);
+        return new Topic(name, partitions);
+    }
+
+    /** Writes to the partitions in turn while the count of records so far passes the test. Returns it when all are acknowledged. */
+    long produce(Topic topic, LongPredicate goesOn) throws ExecutionException {
+        AtomicReference<Exception> failure = new AtomicReference<>();
+        Callback callback = (done, error) -> {
+            if (error != null) {
+                failure.set(error);
+            }
+        };
+        long sent = 0;
+        while (goesOn.test(sent)) {
+            int partition = (int) (sent / RECORDS_PER_RUN % topic.partitions());
+            for (int i = 0; i < RECORDS_PER_RUN; i++) {
+                var unused = producer.send(new ProducerRecord<>(topic.name(), partition, null, value), callback);
+            }
+            sent += RECORDS_PER_RUN;
+        }
+        producer.flush();
+        if (failure.get() != null) {
+            throw new ExecutionException(failure.get());
+        }
+        return sent;
+    }
+
+    /** Of all partitions together. */
+    long tieredRecords(Topic topic) throws ExecutionException, InterruptedException {
+        return offsets(topic, OffsetSpec::latestTiered).stream()
+                .mapToLong(last -> last + 1)
+                .sum();
+    }
+
+    /** Returns when uploads have paused. */
+    void awaitUploads(Topic topic) throws ExecutionException, InterruptedException {
+        long tiered = tieredRecords(topic);
+        long changedNs = clock.monotonicNs();
+        while (clock.monotonicNs() - changedNs < SETTLED_AFTER.toNanos()) {
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            long now = tieredRecords(topic);
+            changedNs = now == tiered ? changedNs : clock.monotonicNs();
+            tiered = now;
+        }
+    }
+
+    /** Returns when no partition has a record below the offset on its disk. */
+    void awaitEviction(Topic topic, long offset) throws ExecutionException, InterruptedException {
+        long deadlineNs = clock.monotonicNs() + PATIENCE.toNanos();
+        while (offsets(topic, OffsetSpec::earliestLocal).stream().anyMatch(start -> start < offset)) {
+            if (clock.monotonicNs() > deadlineNs) {
+                throw new IllegalStateException(system + " has not evicted " + topic.name() + " below " + offset);
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
+    }
+
+    private List<Long> offsets(Topic topic, Supplier<OffsetSpec> spec) throws ExecutionException, InterruptedException {
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        topic.all().forEach(partition -> asked.put(partition, spec.get()));
+        return admin.listOffsets(asked).all().get().values().stream()
+                .map(ListOffsetsResultInfo::offset)
+                .toList();
+    }
+
+    /** Ends the processes, and deletes the cluster's data and logs. */
+    void remove() throws IOException {
+        producer.close(Duration.ZERO);
+        admin.close(Duration.ZERO);
+        brokers.remove();
+    }
+}

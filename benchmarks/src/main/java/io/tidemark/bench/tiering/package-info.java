@@ -1,0 +1,2 @@
+/** Tiered storage, beside untiered topics and beside Kafka's. */
+package io.tidemark.bench.tiering;
