@@ -14,6 +14,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,19 +22,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Five clients in the rack of broker 2 read, with read_committed, a partition that broker 1 leads. */
+/** Five clients in the rack of broker 2 read, with read_committed, a partition that broker 1 leads: a local one, and a tiered one. */
 final class FollowerReadsIT {
     private static final String TOPIC = "orders";
     private static final String RACK = "r2";
@@ -43,10 +48,25 @@ final class FollowerReadsIT {
             "replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector",
             "offsets.topic.num.partitions", "1",
             "transaction.state.log.num.partitions", "1",
+            "log.retention.check.interval.ms", "100",
             "group.initial.rebalance.delay.ms", "0");
+
+    private static Path clusterDirectory;
+    private static TidemarkCluster cluster;
 
     private final Map<String, Member> members = new TreeMap<>();
     private final List<String> committed = new ArrayList<>();
+
+    @BeforeAll
+    static void startTheCluster(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
+        clusterDirectory = directory;
+        cluster = new TidemarkCluster(directory, 3, SETTINGS);
+    }
+
+    @AfterAll
+    static void stopTheCluster() {
+        cluster.close();
+    }
 
     @AfterEach
     void killTheClients() {
@@ -58,8 +78,7 @@ final class FollowerReadsIT {
     void shouldReadInTheirRackAndGoOnAtTheLeaderWhenTheReplicaMovesAway(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         // Fails if: FetchSessions.preferredReplica returns -1; Redirects.onRefused returns false
-        try (TidemarkCluster cluster = new TidemarkCluster(directory, 3, SETTINGS);
-                Admin admin = cluster.admin();
+        try (Admin admin = cluster.admin();
                 URLClassLoader oldJava = Clients.oldClientLoader();
                 var producer = new KafkaProducer<>(
                         Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "writer"),
@@ -68,9 +87,10 @@ final class FollowerReadsIT {
             admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1, 2, 3)))))
                     .all()
                     .get();
-            startMembers(cluster, oldJava, directory);
+            startMembers(TOPIC, oldJava, directory);
             producer.initTransactions();
             Endpoint leader = http(cluster, 1);
+            double followerBefore = bytesOut(http(cluster, 2), "follower");
             writeAndAwaitAll(producer);
 
             await("a round that the leader has no part in").atMost(PATIENCE).until(() -> {
@@ -78,7 +98,7 @@ final class FollowerReadsIT {
                 writeAndAwaitAll(producer);
                 return bytesOut(leader, "leader") == before;
             });
-            assertThat(bytesOut(http(cluster, 2), "follower")).isPositive();
+            assertThat(bytesOut(http(cluster, 2), "follower")).isGreaterThan(followerBefore);
             assertThat(bytesOut(http(cluster, 3), "follower")).isZero();
 
             admin.alterPartitionReassignments(Map.of(
@@ -94,7 +114,61 @@ final class FollowerReadsIT {
         }
     }
 
-    private void startMembers(TidemarkCluster cluster, ClassLoader oldJava, Path directory) throws IOException {
+    /** Java's consumer has a fetch session; librdkafka and kafkajs have none. */
+    @Test
+    void shouldReadEvictedRecordsUnchangedAtTheLeaderAndInTheirRack(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+        try (Admin admin = cluster.admin();
+                URLClassLoader oldJava = Clients.oldClientLoader()) {
+            TieredTopic topic = new TieredTopic(cluster, admin, System::currentTimeMillis);
+            TextRecord middle = topic.middle();
+            assertThat(topic.offset(OffsetSpec.forTimestamp(middle.timestampMs())))
+                    .isEqualTo(middle.offset());
+            assertThat(topic.offset(OffsetSpec.earliest())).isZero();
+            assertThat(topic.offset(OffsetSpec.latestTiered())).isEqualTo(topic.endOffset - 1);
+            assertThat(topic.offset(OffsetSpec.earliestPendingUpload())).isEqualTo(topic.endOffset);
+            // The last marker has the largest timestamp, unless something just before it has the same.
+            assertThat(topic.offset(OffsetSpec.maxTimestamp())).isBetween(topic.endOffset - 5, topic.endOffset - 1);
+            readAtTheLeader(topic);
+
+            await("the follower's eviction")
+                    .atMost(PATIENCE)
+                    .until(() -> !Files.exists(
+                            clusterDirectory.resolve("broker-2/data/history-0/00000000000000000000.log")));
+            startMembers(TieredTopic.PARTITION.topic(), oldJava, directory);
+            List<String> offsets =
+                    topic.committed.stream().map(each -> "0@" + each.offset()).toList();
+            members.forEach((name, member) -> await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(member.records()).as(name).isEqualTo(offsets)));
+            assertThat(metric(http(cluster, 2), line -> line.startsWith("tidemark_tier_cache_misses_total")))
+                    .isPositive();
+        }
+    }
+
+    private static void readAtTheLeader(TieredTopic topic) {
+        TopicPartition partition = TieredTopic.PARTITION;
+        TextRecord first = topic.middle();
+        for (Client client : List.of(Client.JAVA_NEWEST, Client.CONFLUENT_KAFKA, Client.KAFKAJS)) {
+            assertThat(client.driver(cluster.bootstrap())
+                            .run(List.of(
+                                    Driver.read(partition, "read_uncommitted"),
+                                    Driver.read(partition, "read_committed"),
+                                    Driver.time(partition, first.timestampMs()))))
+                    .as(client.name())
+                    .containsExactly(
+                            TextRecord.line(topic.all),
+                            TextRecord.line(topic.committed),
+                            Long.toString(first.offset()));
+        }
+        assertThat(new NativeDriver(cluster.local().bootstrapEndpoints())
+                        .run(List.of(
+                                Driver.consume(partition, first.offset(), 1),
+                                Driver.time(partition, first.timestampMs()))))
+                .containsExactly(
+                        TextRecord.line(topic.all.subList(topic.all.indexOf(first), topic.all.size())), Long.toString(first.offset()));
+    }
+
+    private void startMembers(String topic, ClassLoader oldJava, Path directory) throws IOException {
         Map.of("java", getClass().getClassLoader(), "old-java", oldJava)
                 .forEach((name, loader) -> members.put(
                         name,
@@ -104,14 +178,14 @@ final class FollowerReadsIT {
                                         "bootstrap.servers",
                                         cluster.bootstrap(),
                                         "group.id",
-                                        name,
+                                        topic + name,
                                         "client.rack",
                                         RACK,
                                         "isolation.level",
                                         "read_committed"),
-                                TOPIC)));
+                                topic)));
         for (Client client : List.of(Client.CONFLUENT_KAFKA, Client.KAFKAJS)) {
-            String arguments = String.join(" ", TOPIC, client.name(), client.name(), RACK);
+            String arguments = String.join(" ", topic, topic + client.name(), client.name(), RACK);
             members.put(client.name(), Member.process(client.command(cluster.bootstrap()), arguments, directory));
         }
         ConsumerConfig config = ConsumerConfig.of(cluster.local().bootstrapEndpoints())
@@ -119,7 +193,7 @@ final class FollowerReadsIT {
                 .withRack(RACK);
         members.put("native", Member.thread(getClass().getClassLoader(), (output, stopped) -> {
             try (Consumer consumer = Tidemark.consumer(config)) {
-                consumer.assign(new TreeMap<>(Map.of(new io.tidemark.model.TopicPartition(TOPIC, 0), 0L)));
+                consumer.assign(new TreeMap<>(Map.of(new io.tidemark.model.TopicPartition(topic, 0), 0L)));
                 while (!stopped.get()) {
                     consumer.poll(Duration.ofMillis(20)).forEach(read -> output.add("0@" + read.offset()));
                 }
@@ -148,14 +222,19 @@ final class FollowerReadsIT {
     }
 
     private static double bytesOut(Endpoint http, String role) throws IOException {
+        return metric(
+                http,
+                line -> line.startsWith("tidemark_rack_bytes_out_total") && line.contains("role=\"" + role + "\""));
+    }
+
+    private static double metric(Endpoint http, Predicate<String> series) throws IOException {
         try (InputStream page = URI.create("http://" + http + "/metrics")
                 .toURL()
                 .openConnection(Proxy.NO_PROXY)
                 .getInputStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line ->
-                            line.startsWith("tidemark_rack_bytes_out_total") && line.contains("role=\"" + role + "\""))
+                    .filter(series)
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                     .sum();
         }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
-/** Tidemark's Java client, over gRPC. It produces and consumes, with its default acks and fetch size. */
+/** Tidemark's Java client, over gRPC. It produces, consumes and searches, with its default acks and fetch size. */
 record NativeDriver(List<Endpoint> bootstrap) implements Driver {
     @Override
     public List<String> run(List<String> commands) {
@@ -34,6 +34,7 @@ record NativeDriver(List<Endpoint> bootstrap) implements Driver {
         return switch (words[0]) {
             case "produce" -> Long.toString(produce(partition, words[3], TextRecord.parse(words[5])));
             case "consume" -> TextRecord.line(consume(partition, Long.parseLong(words[3])));
+            case "time" -> Long.toString(offsetAt(partition, Long.parseLong(words[3])));
             default -> throw new IllegalArgumentException("unsupported command: " + words[0]);
         };
     }
@@ -57,6 +58,12 @@ record NativeDriver(List<Endpoint> bootstrap) implements Driver {
                 consumer.poll(Duration.ofMillis(20)).forEach(record -> records.add(toText(record.record())));
             }
             return records;
+        }
+    }
+
+    private long offsetAt(TopicPartition in, long timestampMs) {
+        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
+            return consumer.endOf(in, LogPosition.atTime(timestampMs), Duration.ofMinutes(1));
         }
     }
 
