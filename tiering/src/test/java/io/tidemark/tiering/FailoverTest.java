@@ -205,6 +205,21 @@ final class FailoverTest {
     }
 
     @Test
+    void shouldBeginANewTierAtATrimThatPrecededItsOpening() {
+        one.produce(5);
+        rig.bucket.objects().clear();
+        one.failing = call -> true;
+        one.become(state(1, 1, -1, 1));
+        one.produce(45);
+        one.partition.deleteRecords(40);
+        one.failing = call -> false;
+        rig.settle();
+
+        assertThat(one.status().state()).isEqualTo(State.OPEN);
+        assertThat(List.of(rig.head().startOffset(), rig.head().endOffset())).containsExactly(40L, 50L);
+    }
+
+    @Test
     void shouldSendANewFollowerToTheTierEndWithStatesThatSurviveAPowerLoss() {
         one.send(new ProducerStamp(9, (short) 0, 0));
         one.produce(29);

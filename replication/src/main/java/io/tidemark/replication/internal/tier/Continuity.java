@@ -17,11 +17,12 @@ public enum Continuity {
      * @param epochs the log's, which begin at its local start
      */
     public static Continuity of(long localStart, LogEnd end, LeaderEpochs epochs, RestartPoint tierEnd) {
+        if (tierEnd.lastEpoch() < 0) {
+            // A new tier begins at the local start, which a trim may have raised since the election.
+            return Math.max(localStart, end.offset()) < tierEnd.offset() ? DIFFERS : CONTINUES;
+        }
         if (end.offset() < tierEnd.offset()) {
             return DIFFERS;
-        }
-        if (tierEnd.lastEpoch() < 0) {
-            return CONTINUES;
         }
         if (localStart < tierEnd.offset()) {
             return epochs.epochAt(tierEnd.offset() - 1) == tierEnd.lastEpoch() ? CONTINUES : DIFFERS;
