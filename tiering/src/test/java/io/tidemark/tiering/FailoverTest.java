@@ -120,6 +120,21 @@ final class FailoverTest {
     }
 
     @Test
+    void shouldKeepItsTailIfSegmentsAreEvictedDuringTheOpening() {
+        // The tier ends where a segment does.
+        replicate(28);
+        one.failing = call -> true;
+        one.produce(5);
+        two.copy(one, 33);
+        two.beforeLogCall.put("epochs", two::evict);
+        two.become(state(2, 1, 1, 2));
+        rig.settle();
+
+        assertThat(two.log().startOffset()).isEqualTo(28);
+        assertThat(two.consume(0)).isEqualTo(values(0, 33));
+    }
+
+    @Test
     void shouldEndTransactionsWhoseMarkersWereLostAsTheTierRecordedThem() {
         one.sendInTransaction(7, 0, 1);
         one.sendInTransaction(8, 0, 1);

@@ -68,12 +68,17 @@ import io.tidemark.tiering.store.Content;
 import io.tidemark.tiering.store.ObjectStore;
 import io.tidemark.tiering.store.StoreException;
 import io.tidemark.tiering.testkit.MemoryStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -184,6 +189,9 @@ final class TierRig implements AutoCloseable {
         /** The calls that fail, such as "put KEY". */
         Predicate<String> failing = call -> false;
 
+        /** By the name of a method of the log: what another thread does just before its next call. */
+        final Map<String, Runnable> beforeLogCall = new HashMap<>();
+
         Partition partition;
         TieredReplicas tiers;
 
@@ -203,7 +211,7 @@ final class TierRig implements AutoCloseable {
                             Runnable::run,
                             LoadProgress.SILENT)
                     .open(NAME, KEYS.topicId(), CONFIG);
-            partition = new Partition(log, id, () -> 1, ReplicaSettings.DEFAULTS, 0);
+            partition = new Partition(interleaved(log), id, () -> 1, ReplicaSettings.DEFAULTS, 0);
             ObjectStore store = new FailingStore(bucket, call -> calls.add(call) && failing.test(call));
             TaskFailureHandler handler = (runner, failure) -> failures.add(failure);
             TierEnvironment environment = new TierEnvironment(
@@ -222,6 +230,18 @@ final class TierRig implements AutoCloseable {
             tiers = new TieredReplicas(
                     environment,
                     new CachedReaders(store, SETTINGS, clock, scheduler, handler, new SimpleMeterRegistry()));
+        }
+
+        private Log interleaved(Log log) {
+            InvocationHandler handler = (proxy, method, arguments) -> {
+                Optional.ofNullable(beforeLogCall.remove(method.getName())).ifPresent(Runnable::run);
+                try {
+                    return method.invoke(log, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            };
+            return (Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class}, handler);
         }
 
         Broker become(PartitionState state) {

@@ -74,7 +74,7 @@ public final class TierEvents {
     private boolean fit(TierTerm term, RestartPoint end) {
         LeaderRole leader = replica.leader();
         LogEnd elected = leader == null ? log.end() : leader.epochStart();
-        Continuity continuity = Continuity.of(log.startOffset(), elected, log.epochs(), end);
+        Continuity continuity = continuity(elected, end);
         if (leader != null || continuity == Continuity.CONTINUES) {
             return continuity != Continuity.DIFFERS;
         }
@@ -83,6 +83,17 @@ public final class TierEvents {
         }
         replica.restartAt(end);
         return true;
+    }
+
+    /** Eviction does not take the partition's lock, and an epoch that it has just removed would look like another history. */
+    private Continuity continuity(LogEnd elected, RestartPoint end) {
+        while (true) {
+            long localStart = log.startOffset();
+            Continuity continuity = Continuity.of(localStart, elected, log.epochs(), end);
+            if (log.startOffset() == localStart) {
+                return continuity;
+            }
+        }
     }
 
     private void confirm(TierRange range) {
