@@ -94,6 +94,16 @@ final class UploadTest {
     }
 
     @Test
+    void shouldNotReadTheLogForAnUploadThatWasPlannedInAnEarlierTerm() {
+        one.produce(30);
+        one.beforeLogCall.put("end", () -> one.partition.become(state(2, 1, -1, 2), rig.clock.monotonicNs()));
+        one.beforeLogCall.put("read", () -> {});
+        rig.settle();
+
+        assertThat(one.beforeLogCall).containsOnlyKeys("read");
+    }
+
+    @Test
     void shouldStopAtAnOpenTransaction() {
         one.produce(3);
         one.sendInTransaction(7, 0, 1);

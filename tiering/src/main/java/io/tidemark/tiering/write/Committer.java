@@ -35,6 +35,7 @@ final class Committer {
     private final TierKeys keys;
     private final Writer writer;
     private final LocalLog log;
+    private final BooleanSupplier isActive;
     private final ObjectStore store;
     private final ObjectStore uploads;
     private final TierObjects objects;
@@ -69,6 +70,7 @@ final class Committer {
         this.keys = keys;
         this.writer = writer;
         this.log = log;
+        this.isActive = isActive;
         this.store = new LoopedStore(writers.environment.bucket().manifests(), writers.loop, isActive);
         this.uploads = new LoopedStore(writers.environment.bucket().uploads(), writers.loop, isActive);
         this.objects = new TierObjects(store, keys);
@@ -109,6 +111,10 @@ final class Committer {
 
     /** Puts the plan's parts, reading the log on that slot's thread. The next {@link #commit} adds them. */
     CompletableFuture<Void> upload(Commit last, CommitPlan plan, int slot) {
+        if (!isActive.getAsBoolean()) {
+            // The term has ended while the upload waited for its turn.
+            return CompletableFuture.failedFuture(new LoopedStore.Stopped());
+        }
         CompletableFuture<Void> built =
                 staged.isEmpty() ? build(last, plan, slot) : CompletableFuture.completedFuture(null);
         return built.thenCompose(done -> writers.admit(
