@@ -104,6 +104,16 @@ final class UploadTest {
     }
 
     @Test
+    void shouldNotWaitForAppendsToConfirmAnUpload() {
+        one.beforeLogCall.put("advanceStartOffset", () -> {});
+        one.produce(30);
+        rig.settle();
+
+        assertThat(one.partition.tier().endOffset()).isEqualTo(30);
+        assertThat(one.beforeLogCall).containsOnlyKeys("advanceStartOffset");
+    }
+
+    @Test
     void shouldStopAtAnOpenTransaction() {
         one.produce(3);
         one.sendInTransaction(7, 0, 1);

@@ -98,7 +98,10 @@ public final class TierEvents {
 
     private void confirm(TierRange range) {
         replica.tier().onConfirmed(range);
-        log.advanceStartOffset(range.startOffset());
+        // Advancing takes the log's lock, which an append holds while it waits for the disk.
+        if (log.startOffset() < range.startOffset()) {
+            log.advanceStartOffset(range.startOffset());
+        }
     }
 
     private void runIn(TierTerm term, Runnable step) {
