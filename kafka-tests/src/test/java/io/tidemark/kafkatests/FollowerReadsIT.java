@@ -165,7 +165,8 @@ final class FollowerReadsIT {
                                 Driver.consume(partition, first.offset(), 1),
                                 Driver.time(partition, first.timestampMs()))))
                 .containsExactly(
-                        TextRecord.line(topic.all.subList(topic.all.indexOf(first), topic.all.size())), Long.toString(first.offset()));
+                        TextRecord.line(topic.all.subList(topic.all.indexOf(first), topic.all.size())),
+                        Long.toString(first.offset()));
     }
 
     private void startMembers(String topic, ClassLoader oldJava, Path directory) throws IOException {
