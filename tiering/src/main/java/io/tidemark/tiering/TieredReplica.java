@@ -42,7 +42,7 @@ final class TieredReplica implements RemoteTier {
     }
 
     void start() {
-        partition.tierEvents().attach(term, this, environment.settings().sizes().catchUpBytes());
+        partition.tier().attach(term, this, environment.settings().sizes().catchUpBytes());
         environment.replicas().signals().tierLoaded(partition.partition());
         tick();
     }

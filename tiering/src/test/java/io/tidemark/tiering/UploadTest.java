@@ -114,6 +114,18 @@ final class UploadTest {
     }
 
     @Test
+    void shouldForgetAFailureOnceThereIsNothingToUpload() {
+        one.failing = call -> call.startsWith("put " + KEYS.dataPrefix());
+        one.produce(10);
+        rig.settle();
+        assertThat(one.status().reason()).contains("refused");
+
+        one.log().reconfigure(TierRig.CONFIG.with(new TieringConfig(true, -2, -2, true, TierRig.UPLOAD_INTERVAL)));
+        rig.settle();
+        assertThat(one.status().reason()).isEmpty();
+    }
+
+    @Test
     void shouldStopAtAnOpenTransaction() {
         one.produce(3);
         one.sendInTransaction(7, 0, 1);

@@ -109,7 +109,7 @@ public final class LogHousekeeping implements AutoCloseable {
             RetentionResult.Removed removed = result.removed(reason);
             metrics.removed(reason.label(), removed.segments(), removed.sizeBytes());
         }
-        LOG.info("log start offset of {} is now {}: {}", log.partition(), log.startOffset(), result);
+        LOG.info("the local log of {} now starts at offset {}: {}", log.partition(), log.startOffset(), result);
         startMoved.accept(log.partition());
     }
 }

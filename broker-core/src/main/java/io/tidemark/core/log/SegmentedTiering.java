@@ -47,25 +47,20 @@ final class SegmentedTiering implements LogTiering {
     }
 
     @Override
-    public int endTransactions(RestartPoint point, long wallMs, int leaderEpoch) {
+    public void endTransactions(RestartPoint point, long wallMs, int leaderEpoch) {
         if (point.open().isEmpty()) {
-            return 0;
+            return;
         }
         Map<Long, Boolean> isCommitted = new HashMap<>();
         point.open().forEach(outcome -> isCommitted.put(outcome.producerId(), outcome.committed()));
-        int ended = 0;
         for (ActiveProducer producer : transactions.producers()) {
             long firstOffset = producer.openTxnFirstOffset();
             Boolean commits = isCommitted.get(producer.producer().id());
-            if (commits != null
-                    && firstOffset >= 0
-                    && firstOffset < point.offset()
-                    && transactions.endOpenAt(firstOffset, commits, wallMs, leaderEpoch)
-                            instanceof AppendResult.Appended) {
-                ended++;
+            if (commits != null && firstOffset >= 0 && firstOffset < point.offset()) {
+                // Refused only if the transaction or the leadership has ended meanwhile.
+                var unused = transactions.endOpenAt(firstOffset, commits, wallMs, leaderEpoch);
             }
         }
-        return ended;
     }
 
     @Override

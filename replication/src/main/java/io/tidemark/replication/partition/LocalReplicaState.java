@@ -376,14 +376,16 @@ final class LocalReplicaState {
             return refusedDeletion(refused.error(), "the high watermark is not known yet; try again");
         }
         long target = all ? end : beforeOffset;
-        if (target < 0 || (validateOnly ? target > end : !log.advanceStartOffset(target))) {
+        if (target < 0 || target > end) {
             return refusedDeletion(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
                     "records can be deleted before an offset from " + tier.logStartOffset() + " to the high watermark "
                             + end + ", not before " + beforeOffset);
         }
         if (!validateOnly) {
+            // In this order, so that nobody takes the deleted records for evicted ones.
             tier.onDeletedBelow(target);
+            log.advanceStartOffset(target);
         }
         return new RecordDeletion.Deleted(target, epoch);
     }

@@ -47,7 +47,7 @@ public final class ReplicaTier {
         }
     }
 
-    private record Attached(RemoteTier remote, long catchUpBytes) {}
+    private record Attached(TierTerm term, RemoteTier remote, long catchUpBytes) {}
 
     ReplicaTier(Log log, SafetyRules rules) {
         this.log = log;
@@ -121,7 +121,7 @@ public final class ReplicaTier {
 
     /** As {@link RemoteTier#takeRestartPoint}. */
     public Optional<RestartPoint> takeRestartPoint(long tierEnd) {
-        Attached now = attached;
+        Attached now = attached();
         return now == null ? Optional.empty() : now.remote().takeRestartPoint(tierEnd);
     }
 
@@ -135,7 +135,7 @@ public final class ReplicaTier {
 
     @Nullable
     TierReader reader() {
-        Attached now = attached;
+        Attached now = attached();
         return now == null ? null : now.remote().reader();
     }
 
@@ -161,7 +161,7 @@ public final class ReplicaTier {
 
     CatchUp catchUp(FetchEntry entry, boolean isMember, boolean isUnverified) {
         TierRange range = known.range();
-        Attached now = attached;
+        Attached now = attached();
         long offset = entry.fetchOffset();
         boolean isFarBehind = range != null
                 && now != null
@@ -206,8 +206,18 @@ public final class ReplicaTier {
         }
     }
 
-    void attach(RemoteTier remote, long catchUpBytes) {
-        attached = new Attached(remote, catchUpBytes);
+    /**
+     * Needs no lock, which a follower holds while it waits for the disk: what is attached counts only during its term. One caller at a time.
+     *
+     * @param catchUpBytes a follower that lacks more tiered bytes is sent to the tier end
+     */
+    public void attach(TierTerm of, RemoteTier remote, long catchUpBytes) {
+        attached = new Attached(of, remote, catchUpBytes);
+    }
+
+    private @Nullable Attached attached() {
+        Attached last = attached;
+        return last != null && last.term().equals(term) ? last : null;
     }
 
     void onConfirmed(TierRange range) {
@@ -219,7 +229,7 @@ public final class ReplicaTier {
         log.tiering().evictBelow(LogTiering.NO_TIER);
     }
 
-    /** The local log starts at the offset or above, because the records below it are deleted rather than evicted. */
+    /** The records below the offset are deleted rather than evicted. */
     void onDeletedBelow(long offset) {
         if (isTiered() && offset > known.logStart()) {
             known = known.startingAt(offset);

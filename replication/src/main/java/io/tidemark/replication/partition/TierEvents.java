@@ -4,7 +4,6 @@ import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.replication.internal.tier.Continuity;
-import io.tidemark.replication.internal.tier.RemoteTier;
 import io.tidemark.replication.internal.tier.TierRange;
 import io.tidemark.replication.internal.tier.TierTerm;
 import java.util.Optional;
@@ -37,11 +36,6 @@ public final class TierEvents {
         this.lock = lock;
     }
 
-    /** @param catchUpBytes a follower that lacks more tiered bytes is sent to the tier end */
-    public void attach(TierTerm term, RemoteTier remote, long catchUpBytes) {
-        runIn(term, () -> replica.tier().attach(remote, catchUpBytes));
-    }
-
     /** The leader has confirmed its first manifest. One that has waited for this restarts its log if it must, and begins to serve. */
     public Optional<Opened> onOpened(TierTerm term, TierRange range, RestartPoint end, long nowNs, long wallMs) {
         return callIn(term, () -> {
@@ -60,7 +54,10 @@ public final class TierEvents {
 
     /** Also to be repeated while the local log starts below the range: it cannot pass the high watermark. */
     public void onConfirmed(TierTerm term, TierRange range) {
-        runIn(term, () -> confirm(range));
+        var unused = callIn(term, () -> {
+            confirm(range);
+            return range;
+        });
     }
 
     /** The leader has found its generation purged, and goes on without a tier. */
@@ -102,13 +99,6 @@ public final class TierEvents {
         if (log.startOffset() < range.startOffset()) {
             log.advanceStartOffset(range.startOffset());
         }
-    }
-
-    private void runIn(TierTerm term, Runnable step) {
-        var unused = callIn(term, () -> {
-            step.run();
-            return step;
-        });
     }
 
     private <T> Optional<T> callIn(TierTerm term, Supplier<T> step) {

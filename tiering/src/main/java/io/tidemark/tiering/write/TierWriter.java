@@ -141,7 +141,7 @@ public final class TierWriter implements ManifestSource {
 
     private void openIfDue(Manifest.Source source, long nowNs) {
         if (retry.isDue(nowNs)) {
-            attempt(writers.commits.run(this, slot -> committer.open(source)).thenAccept(this::onOpened));
+            attempt(writers.commits.run(this, slot -> committer.open(source)).thenCompose(this::continueLog));
         }
         if (isWanted || partition.tier().isWanted() || isWaiting()) {
             writers.commits.hurry(this);
@@ -154,10 +154,14 @@ public final class TierWriter implements ManifestSource {
             partition.tierEvents().onConfirmed(term, rangeOf(tier));
         }
         CommitPlan plan = plan(last, nowNs);
+        boolean movesStart = plan.startOffset() > tier.startOffset();
         if (!retry.isDue(nowNs)) {
+            if (partition.tier().logStartOffset() > tier.startOffset()) {
+                // A trim waits for the commit after this upload.
+                writers.uploads.hurry(this);
+            }
             return;
         }
-        boolean movesStart = plan.startOffset() > tier.startOffset();
         // A store that is full may take a manifest, and has room again after the sweep.
         boolean putsParts = plan.parts() > 0 && !committer.isUnfinished() && !(movesStart && retry.hasFailed());
         if (putsParts) {
@@ -180,6 +184,8 @@ public final class TierWriter implements ManifestSource {
             attempt(writers.commits
                     .run(this, slot -> committer.commit(last, plan.startOffset(), source))
                     .thenAccept(this::onConfirmed));
+        } else {
+            failure = null;
         }
     }
 
@@ -229,19 +235,21 @@ public final class TierWriter implements ManifestSource {
         });
     }
 
-    private void onOpened(Commit first) {
-        TierEvents.Opened opened = partition
-                .tierEvents()
-                .onOpened(
-                        term,
-                        rangeOf(first.manifest()),
-                        first.end(),
-                        nowNs(),
-                        environment.clock().wallMs())
-                .orElse(null);
-        if (opened == null) {
-            return;
-        }
+    private CompletableFuture<Void> continueLog(Commit first) {
+        return writers.write(
+                        partition.log(),
+                        () -> partition
+                                .tierEvents()
+                                .onOpened(
+                                        term,
+                                        rangeOf(first.manifest()),
+                                        first.end(),
+                                        nowNs(),
+                                        environment.clock().wallMs()))
+                .thenAccept(result -> result.ifPresent(opened -> onOpened(first, opened)));
+    }
+
+    private void onOpened(Commit first, TierEvents.Opened opened) {
         if (!opened.contradiction().isEmpty()) {
             stop(new Problem(State.STUCK, opened.contradiction()));
             return;
@@ -359,7 +367,7 @@ public final class TierWriter implements ManifestSource {
                         lag.age(nowNs));
     }
 
-    /** The log start is read last: a trim raises it just after the local start. */
+    /** The log start is read last: a trim raises it before the local start. */
     private Optional<Problem> gap(@Nullable TierRange range) {
         long localStart = partition.log().startOffset();
         return range == null
@@ -369,7 +377,7 @@ public final class TierWriter implements ManifestSource {
                 : Optional.of(new Problem(
                         State.STUCK,
                         "offsets " + range.endOffset() + ".." + localStart
-                                + " are neither in the tier nor in the local log; trim the partition to offset "
+                                + " are neither in the tier nor in the local log; elect a replica that has them, or else trim the partition to offset "
                                 + localStart));
     }
 

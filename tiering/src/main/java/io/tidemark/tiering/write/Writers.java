@@ -1,5 +1,6 @@
 package io.tidemark.tiering.write;
 
+import io.tidemark.core.log.Log;
 import io.tidemark.core.log.segment.LogClock;
 import io.tidemark.replication.internal.tier.TierTerm;
 import io.tidemark.runtime.EventLoop;
@@ -7,7 +8,10 @@ import io.tidemark.runtime.EventLoops;
 import io.tidemark.tiering.TierEnvironment;
 import io.tidemark.tiering.TierSettings;
 import io.tidemark.tiering.format.Writer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What the writers of one broker share: their loop, the threads that read the logs, and the turns and the rate that bound them. */
+/** What the writers of one broker share: their loop, the threads that use the logs, and the turns and the rate that bound them. */
 public final class Writers implements AutoCloseable {
     /** The name of the loop. It is a metric label. */
     public static final String LOOP = "tidemark-tier";
@@ -28,7 +32,8 @@ public final class Writers implements AutoCloseable {
     final Turns sweeps;
 
     private final Purges purges;
-    private final Map<Integer, EventLoops.Loop> readers = new TreeMap<>();
+    private final Map<String, EventLoops.Loop> threads = new TreeMap<>();
+    private final List<Path> directories = new ArrayList<>();
     private long nextNonce;
     private long copyFreeAtNs;
 
@@ -56,9 +61,21 @@ public final class Writers implements AutoCloseable {
 
     /** Runs work that reads a log on the thread of an upload's slot. The future completes on the loop. */
     <T> CompletableFuture<T> read(int slot, Supplier<T> work) {
-        Executor reader =
-                readers.computeIfAbsent(slot, index -> environment.loops().open(LOOP + "-upload-" + index));
-        return CompletableFuture.supplyAsync(work, reader).whenCompleteAsync((result, failure) -> {}, loop);
+        return runOn("-upload-" + slot, work);
+    }
+
+    /** The same for work that writes to a log, on the thread of its directory, so that a slow disk delays no other. */
+    <T> CompletableFuture<T> write(Log log, Supplier<T> work) {
+        if (!directories.contains(log.logDirectory())) {
+            directories.add(log.logDirectory());
+        }
+        return runOn("-disk-" + directories.indexOf(log.logDirectory()), work);
+    }
+
+    private <T> CompletableFuture<T> runOn(String thread, Supplier<T> work) {
+        Executor executor =
+                threads.computeIfAbsent(thread, name -> environment.loops().open(LOOP + name));
+        return CompletableFuture.supplyAsync(work, executor).whenCompleteAsync((result, failure) -> {}, loop);
     }
 
     /** Completes when the bytes before these have had their time at the copy rate. */
@@ -75,6 +92,6 @@ public final class Writers implements AutoCloseable {
     @Override
     public void close() {
         purges.close();
-        readers.values().forEach(EventLoops.Loop::close);
+        threads.values().forEach(EventLoops.Loop::close);
     }
 }

@@ -31,8 +31,8 @@ public interface LogTiering {
      */
     LogEnd restartAt(RestartPoint point);
 
-    /** As the leader, appends a marker for each of the point's transactions that is still open here. Returns how many it has appended. */
-    int endTransactions(RestartPoint point, long wallMs, int leaderEpoch);
+    /** As the leader, appends a marker for each of the point's transactions that is still open here. */
+    void endTransactions(RestartPoint point, long wallMs, int leaderEpoch);
 
     /** @param encoded as {@link RestartPoint#producers} */
     ProducerHistory producersFrom(ByteBuffer encoded);
