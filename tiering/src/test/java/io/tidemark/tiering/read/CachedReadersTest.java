@@ -117,7 +117,7 @@ final class CachedReadersTest {
         assertThat(await(leader, 32)).isInstanceOf(Batches.class);
     }
 
-    /** A download that outlasts its fetch is not thrown away (Aiven's tiered-storage plugin, issue 404). */
+    /** A download that outlasts its fetch is not thrown away (Aiven's issue 404). */
     @Test
     void shouldKeepALoadThatOutlivesItsFetch() {
         rig.latency = () -> Duration.ofSeconds(25);
