@@ -4,7 +4,7 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.tiering.store.StoreException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -32,15 +32,15 @@ public final class TimeBudget {
     /** @throws StoreException that of the call, or SLOW at the limit */
     public <T> T await(CompletableFuture<T> call) {
         try {
-            return call.get(limit.toNanos() - elapsedNs(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof StoreException failure ? failure : new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new StoreException(
-                    StoreException.Kind.SLOW, "the store did not respond within " + limit.toMillis() + " ms", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for the store", e);
+            return call.copy()
+                    .orTimeout(limit.toNanos() - elapsedNs(), TimeUnit.NANOSECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw new StoreException(
+                        StoreException.Kind.SLOW, "the store did not respond within " + limit.toMillis() + " ms", e);
+            }
+            throw e.getCause() instanceof StoreException failure ? failure : e;
         }
     }
 
