@@ -67,7 +67,12 @@ public final class SimCluster {
     private final ReplicaNotes notes;
     private final Set<String> compacted = new HashSet<>(List.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS));
 
+    /** Without a store. */
     public SimCluster(SimWorld world, int brokers, SimSettings settings) {
+        this(world, brokers, settings, Optional.empty());
+    }
+
+    public SimCluster(SimWorld world, int brokers, SimSettings settings, Optional<SimStore> store) {
         this.world = world;
         this.settings = settings;
         this.network = new SimNetwork(world);
@@ -77,7 +82,8 @@ public final class SimCluster {
                 world.fork("zookeeper"),
                 new SimZooKeeper.Settings(Duration.ofNanos(100_000), Duration.ofMillis(1), settings.zooKeeperTick()));
         this.client = new ProcessThreads(world, CLIENT, "client/" + CLIENT);
-        SimSurroundings around = new SimSurroundings(world, settings, network, zooKeeper, hosts(), this::noticed);
+        SimSurroundings around =
+                new SimSurroundings(world, settings, network, zooKeeper, hosts(), this::noticed, store);
         Watchdog watchdog = new Watchdog(world.scheduler(), Watchdog.PAUSE);
         for (int id = 1; id <= brokers; id++) {
             SimHost host = new SimHost(id, around, watchdog);
@@ -331,6 +337,9 @@ public final class SimCluster {
         if (spec.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
             compacted.add(spec.name());
         }
+        if (Boolean.parseBoolean(spec.configs().get("unclean.leader.election.enable"))) {
+            checks.allowUnclean(spec.name());
+        }
         TopicId id =
                 TopicId.random(world.fork(spec.name().equals(PARTITION.topic()) ? "topic" : "topic/" + spec.name()));
         ask(token -> new ClusterEvent.TopicCreationRequested(token, spec, id, 0));
@@ -352,7 +361,7 @@ public final class SimCluster {
     }
 
     /** Asks every broker; the one that is the controller does it. */
-    void ask(LongFunction<ClusterEvent.Request> request) {
+    public void ask(LongFunction<ClusterEvent.Request> request) {
         for (SimHost host : hosts.values()) {
             SimProcess process = host.process();
             if (process != null) {
@@ -451,6 +460,18 @@ public final class SimCluster {
                         .map(partition -> partition.log().end().offset() == end
                                 && partition.view().highWatermark() == end)
                         .orElse(false));
+    }
+
+    /** Starts all brokers, and waits until each has been told who the controller is, which then knows them all. */
+    public void startAll(Duration limit) {
+        brokerIds().forEach(this::start);
+        await(
+                "all brokers are registered",
+                () -> hosts.values().stream()
+                        .map(SimHost::process)
+                        .allMatch(process ->
+                                process != null && process.metadata().view().controllerId() >= 0),
+                limit);
     }
 
     /** Heals everything and starts the brokers that do not run. */

@@ -24,6 +24,8 @@ import io.tidemark.server.broker.ProcessExit;
 import io.tidemark.server.broker.ReplicaBudget;
 import io.tidemark.server.broker.StorageHalt;
 import io.tidemark.server.clock.ClusterClock;
+import io.tidemark.tiering.TierSettings;
+import io.tidemark.tiering.store.Bucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,8 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     private final ClusterClock clock;
     private final Disk disk;
     private final SimSettings settings;
+    private final Optional<SimStore> store;
+    private final Optional<Bucket> bucket;
     private final SimProcess.Ends ends;
     private final List<String> vitalLoops;
     private final EventLoops flusherLoops;
@@ -68,11 +72,14 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
      */
     record Disk(String bootId, Files files, Supplier<Duration> slowness, BooleanSupplier hasSlowIo) {}
 
-    SimEnvironment(BrokerConfig config, SimSettings settings, ProcessThreads threads, Disk disk, SimProcess.Ends ends) {
+    SimEnvironment(
+            BrokerConfig config, SimSurroundings around, ProcessThreads threads, Disk disk, SimProcess.Ends ends) {
         this.threads = threads;
         this.clock = new ClusterClock(threads.clock());
         this.disk = disk;
-        this.settings = settings;
+        this.settings = around.settings();
+        this.store = around.store();
+        this.bucket = store.map(shared -> Bucket.of(shared.of(threads)));
         this.ends = ends;
         vitalLoops = HealthWatchdog.vitalLoops(config);
         flusherLoops = new SlowDiskLoops(threads, threads.randomness().fork("disk"), disk.slowness());
@@ -205,6 +212,16 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     @Override
     public LongSupplier diskClock() {
         return diskClock;
+    }
+
+    @Override
+    public Optional<Bucket> bucket() {
+        return bucket;
+    }
+
+    @Override
+    public TierSettings tierSettings() {
+        return store.map(SimStore::settings).orElse(TierSettings.DEFAULTS);
     }
 
     @Override

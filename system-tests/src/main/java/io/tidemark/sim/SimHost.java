@@ -89,12 +89,12 @@ public final class SimHost implements NetworkPeer {
     }
 
     /** What the disk holds, whatever faults the process meets on it. */
-    SimDisk disk() {
+    public SimDisk disk() {
         return disk;
     }
 
     /** The broker's log directory. */
-    Path logDirectory() {
+    public Path logDirectory() {
         return Path.of("/sim/broker-" + id);
     }
 

@@ -219,7 +219,8 @@ final class SimPeers
                     sent.logStartOffset(),
                     ByteBuffer.wrap(batches),
                     sent.diverging(),
-                    sent.replicatedBound());
+                    sent.replicatedBound(),
+                    sent.tierEndOffset());
         }
 
         /** As a real wire does: the leader uses its buffers again. */
@@ -234,7 +235,8 @@ final class SimPeers
                                     .put(result.batches().duplicate())
                                     .flip(),
                             result.diverging(),
-                            result.replicatedBound()))
+                            result.replicatedBound(),
+                            result.tierEndOffset()))
                     .toList();
             return new ReplicaFetch.Answer(sent.error(), sent.sessionId(), results);
         }

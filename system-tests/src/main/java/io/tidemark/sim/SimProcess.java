@@ -82,7 +82,7 @@ public final class SimProcess {
         this.threads = threads;
         this.endpoint = endpoint;
         this.ends = ends;
-        environment = new SimEnvironment(config, around.settings(), threads, disk, ends);
+        environment = new SimEnvironment(config, around, threads, disk, ends);
         EventLoop loop = environment.loops().open(BrokerContext.ZOOKEEPER_LOOP);
         zooKeeper = around.zooKeeper().connect(threads, loop, config.zooKeeper().sessionTimeout());
         BrokerContext context = new BrokerContext(

@@ -1,6 +1,7 @@
 package io.tidemark.sim;
 
 import io.tidemark.coordination.cluster.Notice;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
  *
  * @param hosts all machines of the cluster by id; complete before the first process starts
  * @param decisions hears what controllers decide
+ * @param store of tiered topics
  */
 record SimSurroundings(
         SimWorld world,
@@ -16,4 +18,5 @@ record SimSurroundings(
         SimNetwork network,
         SimZooKeeper zooKeeper,
         SortedMap<Integer, SimHost> hosts,
-        Consumer<Notice> decisions) {}
+        Consumer<Notice> decisions,
+        Optional<SimStore> store) {}

@@ -37,6 +37,14 @@ public final class SimWorld {
         this.trace = trace;
     }
 
+    /** Another world that begins at this one's time, and writes to its trace. */
+    public SimWorld sibling(long seed) {
+        SimWorld other = new SimWorld(seed, trace);
+        other.clock.advanceMonotonicTo(clock.monotonicNs());
+        other.clock.shiftWall(Duration.ofMillis(clock.wallMs() - other.clock.wallMs()));
+        return other;
+    }
+
     /** The clock of the world; processes have their own, which may drift. */
     public ManualClock clock() {
         return clock;

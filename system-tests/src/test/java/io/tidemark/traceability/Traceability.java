@@ -38,7 +38,7 @@ public final class Traceability {
 
     private static final String MUTATION = " mutation";
     private static final Pattern ID = Pattern.compile(
-            "\\b(S\\d{1,2}|I\\d{1,2}|F[12]|Q1|(?:KAFKA|CURATOR)-\\d+|[\\w.-]+/[\\w.-]+#\\d+)\\b|\\b[Ss]cenario (\\d{1,2})\\b");
+            "\\b(S\\d{1,2}|I\\d{1,2}|F[12]|Q1|R\\d{1,2}|(?:KAFKA|CURATOR)-\\d+|[\\w.-]+/[\\w.-]+#\\d+)\\b|\\b[Ss]cenario (\\d{1,2})\\b");
     private static final Pattern TEST =
             Pattern.compile("( +)@(?:Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
     private static final Pattern METHOD = Pattern.compile("(?:[\\w<>\\[\\]?]+ )+(\\w+)\\(.*");

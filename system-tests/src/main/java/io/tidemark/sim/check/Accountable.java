@@ -208,7 +208,13 @@ final class Accountable {
                 .forEach(lost -> owed.removeIf(
                         record -> record.offset() < lost.offset() && Objects.equals(record.key(), lost.key())));
         return new BatchMark(
-                batch.baseOffset(), batch.lastOffset(), batch.epoch(), batch.crc(), owed, batch.transaction());
+                batch.baseOffset(),
+                batch.lastOffset(),
+                batch.epoch(),
+                batch.crc(),
+                owed,
+                batch.transaction(),
+                batch.details());
     }
 
     /** The committed batch at that offset, whether excused or not; empty if nothing was committed there. */

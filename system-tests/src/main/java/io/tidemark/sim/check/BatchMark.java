@@ -17,10 +17,21 @@ public record BatchMark(
         int epoch,
         long crc,
         List<RecordMark> records,
-        @Nullable TxnMark transaction) {
+        @Nullable TxnMark transaction,
+        Details details) {
+    /**
+     * What only the checks of tiered topics need.
+     *
+     * @param producerId -1 without idempotence
+     * @param timestampsMs of the records, in their order
+     */
+    public record Details(int sizeBytes, long producerId, int lastSequence, List<Long> timestampsMs) {
+        static final Details NONE = new Details(0, -1, -1, List.of());
+    }
+
     /** Outside a transaction. */
     public BatchMark(long baseOffset, long lastOffset, int epoch, long crc, List<RecordMark> records) {
-        this(baseOffset, lastOffset, epoch, crc, records, null);
+        this(baseOffset, lastOffset, epoch, crc, records, null, Details.NONE);
     }
 
     public BatchMark {
@@ -63,7 +74,7 @@ public record BatchMark(
     }
 
     /** Values at their offsets, for a reader. */
-    String text() {
+    public String text() {
         if (transaction != null && transaction.isControl()) {
             return transaction.marker() + "@" + baseOffset;
         }

@@ -42,10 +42,19 @@ public final class LogContents {
         return marks;
     }
 
+    /** The same for all whole batches of a buffer, which keeps its position. */
+    public static List<BatchMark> marks(ByteBuffer batches) {
+        List<BatchMark> marks = new ArrayList<>();
+        RecordBatches.of(batches.duplicate()).forEach(batch -> marks.add(mark(batch)));
+        return marks;
+    }
+
     /** A copy of what the checks need of the batch. */
     public static BatchMark mark(RecordBatch batch) {
         List<RecordMark> records = new ArrayList<>(batch.recordCount());
+        List<Long> timestampsMs = new ArrayList<>(batch.recordCount());
         for (LogRecord each : batch.records()) {
+            timestampsMs.add(each.timestampMs());
             records.add(new RecordMark(each.offset(), text(each.key()), text(each.value())));
         }
         TxnMark transaction = batch.isTransactional()
@@ -60,7 +69,8 @@ public final class LogContents {
                 batch.partitionLeaderEpoch(),
                 batch.crc(),
                 records,
-                transaction);
+                transaction,
+                new BatchMark.Details(batch.sizeBytes(), batch.producerId(), batch.lastSequence(), timestampsMs));
     }
 
     /** The bytes as in a {@link RecordMark}. */

@@ -91,6 +91,11 @@ final class Look {
         return history.states.hadUnclean(partition);
     }
 
+    /** Whether the partition's topic allows that. */
+    boolean allowsUnclean(TopicPartition partition) {
+        return history.states.allowsUnclean(partition);
+    }
+
     /** Whether a disaster struck the machine after the process with that nonce had started on it. */
     boolean struckSinceStartOf(int brokerId, long processNonce) {
         return history.disasters.sinceStartOf(brokerId, processNonce);

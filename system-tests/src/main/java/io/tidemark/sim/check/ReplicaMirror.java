@@ -175,7 +175,7 @@ public final class ReplicaMirror {
     }
 
     /** Whether a process has it now. */
-    boolean isRunning() {
+    public boolean isRunning() {
         return running;
     }
 
@@ -185,7 +185,7 @@ public final class ReplicaMirror {
     }
 
     /** Another number than before means that what was held may be gone. */
-    int generation() {
+    public int generation() {
         return generation;
     }
 
@@ -201,7 +201,7 @@ public final class ReplicaMirror {
         return logEnd == null ? end() : logEnd.offset();
     }
 
-    /** First offset that may be read. */
+    /** First offset of the local log. That a tier has what was evicted below it is for the checks of tiers to see. */
     public long startOffset() {
         return source == null ? 0 : source.startOffset();
     }
@@ -223,8 +223,7 @@ public final class ReplicaMirror {
     }
 
     /** The state that the process adopted last. */
-    @Nullable
-    PartitionState state() {
+    public @Nullable PartitionState state() {
         return state;
     }
 
@@ -244,7 +243,7 @@ public final class ReplicaMirror {
     }
 
     /** Whether its process leads now. */
-    boolean leads() {
+    public boolean leads() {
         return view != null && view.role() == Role.LEADER;
     }
 

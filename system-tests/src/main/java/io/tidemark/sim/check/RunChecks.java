@@ -85,6 +85,11 @@ public final class RunChecks {
         return invariants.removeIf(invariant -> invariant.name().equals(name));
     }
 
+    /** The topic may be led by a replica that lacks committed records, whatever the run's settings say. */
+    public void allowUnclean(String topic) {
+        states.allowUnclean(topic);
+    }
+
     /** The state of the partition that stands in ZooKeeper; null if there is none. */
     public @Nullable PartitionState recorded(TopicPartition partition) {
         return states.recorded(partition);

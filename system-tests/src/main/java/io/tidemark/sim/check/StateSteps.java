@@ -51,7 +51,7 @@ final class StateSteps implements Invariant {
             if (before != null && !step.isOfRestore()) {
                 checkEligible(look, step, before);
                 checkEntries(step, before);
-                checkElection(step);
+                checkElection(look, step);
             }
         }
         for (TopicPartition partition : look.partitions()) {
@@ -164,14 +164,14 @@ final class StateSteps implements Invariant {
         return alone && (kind == Kind.ELIGIBLE || kind == Kind.RECOVERY || kind == Kind.UNCLEAN);
     }
 
-    private void checkElection(StateStep step) {
+    private void checkElection(Look look, StateStep step) {
         Kind kind = step.kind();
         boolean elected = kind == Kind.CLEAN || kind == Kind.ELIGIBLE || kind == Kind.RECOVERY || kind == Kind.UNCLEAN;
         if (elected) {
             Member leader = StateStep.member(step.after().isr(), step.after().leader());
             require(leader != null && step.isValid(leader), step, "I11", "a void entry is elected");
             require(
-                    kind != Kind.UNCLEAN || unclean == Unclean.ALLOWED,
+                    kind != Kind.UNCLEAN || unclean == Unclean.ALLOWED || look.allowsUnclean(step.partition()),
                     step,
                     "I14",
                     "a new entry is elected while a valid one is on record");

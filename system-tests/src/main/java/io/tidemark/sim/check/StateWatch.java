@@ -32,6 +32,7 @@ final class StateWatch implements ZkTree.Changes {
     private final SortedMap<String, TopicText> topics = new TreeMap<>();
     private final SortedSet<TopicPartition> afterUnclean = new TreeSet<>();
     private final SortedSet<TopicPartition> afterRecovery = new TreeSet<>();
+    private final SortedSet<String> mayBeUnclean = new TreeSet<>();
     private List<StateStep> steps = new ArrayList<>();
     private int controllerEpoch = -1;
     private boolean livesChanged;
@@ -47,6 +48,8 @@ final class StateWatch implements ZkTree.Changes {
     public void node(String path) {
         if (path.endsWith(STATE)) {
             onState(path);
+        } else if (path.startsWith(ZkPaths.TOPICS + "/") && path.lastIndexOf('/') == ZkPaths.TOPICS.length()) {
+            onTopic(path.substring(ZkPaths.TOPICS.length() + 1));
         } else if (path.startsWith(ZkPaths.BROKER_INCARNATIONS + "/")) {
             onIncarnation(path);
         } else if (path.equals(ZkPaths.CONTROLLER_EPOCH)) {
@@ -106,6 +109,15 @@ final class StateWatch implements ZkTree.Changes {
         return afterUnclean.contains(partition);
     }
 
+    void allowUnclean(String topic) {
+        mayBeUnclean.add(topic);
+    }
+
+    /** Whether the partition's topic allows unclean elections. */
+    boolean allowsUnclean(TopicPartition partition) {
+        return mayBeUnclean.contains(partition.topic());
+    }
+
     /** The writes since the last call, in order. */
     List<StateStep> takeSteps() {
         List<StateStep> taken = steps;
@@ -120,6 +132,14 @@ final class StateWatch implements ZkTree.Changes {
         return taken;
     }
 
+    /** Brokers delete their logs as soon as a topic is marked, while its states are still there. */
+    private void onTopic(String name) {
+        ZkContent.Topic topic = topic(name);
+        if (topic != null && topic.deleting()) {
+            recorded.keySet().removeIf(partition -> partition.topic().equals(name));
+        }
+    }
+
     private void onState(String path) {
         TopicPartition partition = partition(path);
         if (partition == null) {
@@ -127,7 +147,7 @@ final class StateWatch implements ZkTree.Changes {
         }
         ZkNode node = tree.get(path).value();
         ZkContent.Topic topic = topic(partition.topic());
-        if (node == null || topic == null) {
+        if (node == null || topic == null || topic.deleting()) {
             recorded.remove(partition);
             return;
         }
@@ -138,7 +158,8 @@ final class StateWatch implements ZkTree.Changes {
         epochBegan
                 .computeIfAbsent(partition, unseen -> new TreeMap<>())
                 .putIfAbsent(after.leaderEpoch(), step.moment());
-        if (step.kind() == Kind.UNCLEAN) {
+        // Such a topic does not wait for the longest log either.
+        if (step.kind() == Kind.UNCLEAN || (step.kind() == Kind.RECOVERY && allowsUnclean(partition))) {
             afterUnclean.add(partition);
         } else if (step.kind() == Kind.RECOVERY || step.kind() == Kind.RESTORED) {
             afterRecovery.add(partition);

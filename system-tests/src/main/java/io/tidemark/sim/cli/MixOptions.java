@@ -35,7 +35,7 @@ final class MixOptions {
             paramLabel = "FAMILY",
             split = ",",
             description =
-                    "fault families: network, process, disk, zookeeper, clock, operator, reassignment, damage, all or none; default: all but damage")
+                    "fault families: network, process, disk, zookeeper, clock, operator, reassignment, store, damage, all or none; default: all but damage")
     private List<String> families =
             Mix.ORDINARY.families().stream().map(FaultFamily::text).toList();
 
@@ -63,6 +63,12 @@ final class MixOptions {
             description = "one run in N has transactions; 0 for none; default: 10")
     private int transactionsOneIn = Mix.ORDINARY.transactionsOneIn();
 
+    @Option(
+            names = "--tiered-one-in",
+            paramLabel = "N",
+            description = "one run in N has tiered topics; 0 for none; default: 3")
+    private int tieredOneIn = Mix.ORDINARY.tieredOneIn();
+
     /** The mix that was asked for. */
     Mix mix() {
         if (steps < 0) {
@@ -74,13 +80,17 @@ final class MixOptions {
         if (transactionsOneIn < 0) {
             throw new ParameterException(command.commandLine(), "--transactions-one-in must not be negative");
         }
+        if (tieredOneIn < 0) {
+            throw new ParameterException(command.commandLine(), "--tiered-one-in must not be negative");
+        }
         return new Mix(
                 families(),
                 steps,
                 SafetyRules.without(waived.toArray(new SafetyRule[0])),
                 truncation(),
                 groupsOneIn,
-                transactionsOneIn);
+                transactionsOneIn,
+                tieredOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */
@@ -103,6 +113,9 @@ final class MixOptions {
         }
         if (transactionsOneIn != Mix.ORDINARY.transactionsOneIn()) {
             words.add("--transactions-one-in " + transactionsOneIn);
+        }
+        if (tieredOneIn != Mix.ORDINARY.tieredOneIn()) {
+            words.add("--tiered-one-in " + tieredOneIn);
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {

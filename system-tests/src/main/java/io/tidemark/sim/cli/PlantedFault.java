@@ -42,11 +42,16 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
         SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
         Mix mix = Mix.ORDINARY.with(rules);
         if (rule.rule().startsWith("T")
+                || rule == SafetyRule.PART_LISTS_LATER_ABORTS
                 || rule == SafetyRule.FOLLOWER_SERVES_STABLE
                 || rule == SafetyRule.ONLY_LEADER_REJECTS_OFFSET) {
             // A run without transactions cannot show it: it has neither READ_COMMITTED nor a model of Kafka's consumer.
             words += " --transactions-one-in 1";
             mix = mix.withTransactionsOneIn(1);
+        }
+        if (rule.rule().startsWith("R")) {
+            words += " --tiered-one-in 1";
+            mix = mix.withTieredOneIn(1);
         }
         return new PlantedFault(rule.name(), rule.fault(), rule.rule(), words, mix);
     }

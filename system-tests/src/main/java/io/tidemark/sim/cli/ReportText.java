@@ -7,12 +7,14 @@ import io.tidemark.sim.run.RunCounts;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.RunResult;
 import io.tidemark.sim.run.SeedResult;
+import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,18 +52,9 @@ final class ReportText {
                 report.mean(sum.leaderChanges())));
         lines.add((report.runs() - sum.unjudged())
                 + " histories checked; the other runs lost a last replica, so only their invariants were checked");
-        if (!sum.groups().isEmpty()) {
-            lines.add("in all: "
-                    + Stream.of(Coverage.values())
-                            .map(what -> sum.groups().getOrDefault(what, 0L) + " " + what.text())
-                            .collect(Collectors.joining(", ")));
-        }
-        if (!sum.transactions().isEmpty()) {
-            lines.add("in all: "
-                    + Stream.of(TxnCoverage.values())
-                            .map(what -> sum.transactions().getOrDefault(what, 0L) + " " + what.text())
-                            .collect(Collectors.joining(", ")));
-        }
+        addCounts(lines, sum.groups(), Coverage.values(), Coverage::text);
+        addCounts(lines, sum.transactions(), TxnCoverage.values(), TxnCoverage::text);
+        addCounts(lines, sum.tiers(), TierCoverage.values(), TierCoverage::text);
         if (sum.quotas().runs() > 0) {
             lines.add("in all: " + sum.quotas().runs() + " runs with quotas, "
                     + sum.quotas().throttledProduce() + " with a throttled produce, "
@@ -69,6 +62,16 @@ final class ReportText {
         }
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;
+    }
+
+    private static <K> void addCounts(
+            List<String> lines, SortedMap<K, Long> counts, K[] kinds, Function<K, String> text) {
+        if (!counts.isEmpty()) {
+            lines.add("in all: "
+                    + Stream.of(kinds)
+                            .map(what -> counts.getOrDefault(what, 0L) + " " + text.apply(what))
+                            .collect(Collectors.joining(", ")));
+        }
     }
 
     /** One object for a program. */
@@ -86,6 +89,9 @@ final class ReportText {
         JsonObject transactions = new JsonObject();
         report.sum().transactions().forEach((what, count) -> transactions.addProperty(what.name(), count));
         json.add("transactions", transactions);
+        JsonObject tiers = new JsonObject();
+        report.sum().tiers().forEach((what, count) -> tiers.addProperty(what.name(), count));
+        json.add("tiers", tiers);
         JsonObject quotas = new JsonObject();
         quotas.addProperty("runs", report.sum().quotas().runs());
         quotas.addProperty("throttledProduce", report.sum().quotas().throttledProduce());

@@ -114,6 +114,12 @@ public final class Workload {
         producers.forEach(ProducerActor::stop);
     }
 
+    /** Ends all clients at once, for a workload whose history is not judged. */
+    public void end() {
+        producers.forEach(ProducerActor::end);
+        consumers.forEach(ConsumerActor::end);
+    }
+
     /** Whether no producer waits for an answer. */
     public boolean isIdle() {
         return producers.stream().allMatch(ProducerActor::isIdle);
@@ -128,8 +134,7 @@ public final class Workload {
     public FinalDrain.Drained finish(Duration limit) {
         stop();
         site.world().runUntil(this::isIdle, limit);
-        producers.forEach(ProducerActor::end);
-        consumers.forEach(ConsumerActor::end);
+        end();
         return new FinalDrain(site, DRAIN, settings, lastReader, tally).run(limit);
     }
 

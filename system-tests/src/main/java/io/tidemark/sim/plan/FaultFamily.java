@@ -13,6 +13,8 @@ public enum FaultFamily {
     OPERATOR,
     /** Replicas that move meanwhile. */
     REASSIGNMENT,
+    /** The object store of tiered topics. */
+    STORE,
     /** Bits that turn over on disks. Not in the ordinary mix: reads of an active segment are not checked, and runs show that. */
     DAMAGE;
 

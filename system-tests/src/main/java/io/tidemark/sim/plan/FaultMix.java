@@ -126,7 +126,8 @@ public final class FaultMix {
         SimPlan backedUp = RestoreMix.beforeInternalTopics(whole, chance.fork("early backups"));
         SimPlan clocked = ClockMix.over(backedUp, mix, chance.fork("clocks"));
         SimPlan looped = withLoops(withSlowIo(clocked, mix, chance.fork("slow io")), chance.fork("coordinator loops"));
-        return QuotaMix.over(withRacks(looped, chance.fork("racks")), mix, chance.fork("quotas"));
+        SimPlan limited = QuotaMix.over(withRacks(looped, chance.fork("racks")), mix, chance.fork("quotas"));
+        return TierMix.over(limited, mix, chance.fork("tiering"));
     }
 
     /** With two racks a follower may share the leader's, or another follower's. */

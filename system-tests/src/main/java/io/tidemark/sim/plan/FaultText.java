@@ -4,9 +4,11 @@ import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.sim.HangingPart;
 import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.SimStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -64,7 +66,19 @@ public final class FaultText {
         readers.put("undrain", w -> new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, w.number(1, MOST_BROKERS)));
         List.of(MoveRequest.Plain.values()).forEach(plain -> readers.put(plain.text(), w -> plain));
         readers.put("reassignment", w -> w.oneOf(MoveRequest.Alter.values(), MoveRequest.Alter::word));
+        tiers(readers);
         return Collections.unmodifiableSortedMap(readers);
+    }
+
+    private static void tiers(SortedMap<String, Function<Words, SimFault>> readers) {
+        readers.put(
+                "store",
+                w -> new TierFault.Outage(
+                        w.oneOf(SimStore.Outage.values(), SimStore.Outage::text),
+                        w.take("all") ? Optional.empty() : Optional.of(w.target()),
+                        lasts(w)));
+        readers.put("trim", w -> new TierFault.Trim(permille(w)));
+        readers.put("tiered-topic", w -> w.oneOf(TierFault.Change.values(), TierFault.Change::word));
     }
 
     private static MoveRequest.Reassign reassign(Words words) {

@@ -16,6 +16,7 @@ import java.util.TreeSet;
  * @param truncation how followers find what to cut
  * @param groupsOneIn one plan in so many has consumer groups; 0 for none
  * @param transactionsOneIn the same for transactions
+ * @param tieredOneIn the same for tiered topics
  */
 public record Mix(
         SortedSet<FaultFamily> families,
@@ -23,7 +24,8 @@ public record Mix(
         SafetyRules rules,
         TruncationMode truncation,
         int groupsOneIn,
-        int transactionsOneIn) {
+        int transactionsOneIn,
+        int tieredOneIn) {
     /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
@@ -31,11 +33,12 @@ public record Mix(
             SafetyRules.ALL,
             TruncationMode.LEADER_EPOCH,
             10,
-            10);
+            10,
+            3);
 
-    /** Without groups and transactions. */
+    /** Without groups, transactions and tiered topics. */
     public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-        this(families, steps, rules, truncation, 0, 0);
+        this(families, steps, rules, truncation, 0, 0, 0);
     }
 
     public Mix {
@@ -47,16 +50,21 @@ public record Mix(
 
     /** The same under other rules. */
     public Mix with(SafetyRules otherRules) {
-        return new Mix(families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn);
+        return new Mix(families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn);
     }
 
     /** The same with transactions in one plan in so many. */
     public Mix withTransactionsOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, plans);
+        return new Mix(families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn);
+    }
+
+    /** The same with tiered topics in one plan in so many. */
+    public Mix withTieredOneIn(int plans) {
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, plans);
     }
 
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
-        return new Mix(families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn);
+        return new Mix(families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn, tieredOneIn);
     }
 }

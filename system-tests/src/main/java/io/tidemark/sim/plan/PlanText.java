@@ -7,6 +7,7 @@ import io.tidemark.model.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Plans as text that a person can read and change, one statement a line:
@@ -16,6 +17,7 @@ import java.util.Locale;
  * brokers 3 min.insync.replicas 2 flush async truncation leader-epoch session 2000ms lag 800ms checkpoint 500ms
  * coordinator-loops 3                                   # of each coordinator; otherwise 1
  * racks 2                                               # of brokers and consumers; otherwise none
+ * tiering part 400 block 150 page 3 catch-up 900 cache 8192 upload 50ms local 1 0ms
  * without FETCH_IN_ONE_EPOCH                            # a planted fault; any number of these
  * client 0 acks all idempotence off partition 0 rate 5  # records a second
  * quota at 100ms each client produce 300 fetch 0        # bytes a second; 0 for no quota
@@ -60,6 +62,7 @@ public final class PlanText {
         if (plan.racks() > 0) {
             line(text, "racks " + plan.racks());
         }
+        plan.tiering().ifPresent(tiering -> line(text, tiering.text()));
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
@@ -110,6 +113,7 @@ public final class PlanText {
         private int lengthMs;
         private int coordinatorLoops = 1;
         private int racks;
+        private Optional<TierPlan> tiering = Optional.empty();
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
@@ -124,7 +128,8 @@ public final class PlanText {
                     transactions,
                     coordinatorLoops,
                     racks,
-                    quotas);
+                    quotas,
+                    tiering);
         }
 
         void read(Words words) {
@@ -134,6 +139,8 @@ public final class PlanText {
                 coordinatorLoops = words.number(1, MOST_LOOPS);
             } else if (words.take("racks")) {
                 racks = words.number(1, MOST_RACKS);
+            } else if (words.take("tiering")) {
+                tiering = Optional.of(TierPlan.read(words));
             } else if (words.take("without")) {
                 waived.add(words.oneOf(SafetyRule.values(), SafetyRule::name));
             } else if (words.take("client")) {

@@ -5,7 +5,14 @@ package io.tidemark.sim.plan;
  * itself; a process that a fault ends starts again.
  */
 public sealed interface SimFault
-        permits NetworkFault, ProcessFault, DiskFault, ZooKeeperFault, ClockFault, OperatorRequest, MoveRequest {
+        permits NetworkFault,
+                ProcessFault,
+                DiskFault,
+                ZooKeeperFault,
+                ClockFault,
+                OperatorRequest,
+                MoveRequest,
+                TierFault {
     FaultFamily family();
 
     /** How long it lasts, or the process that it ends stays away, by the world's clock; 0 if it is over at once. */

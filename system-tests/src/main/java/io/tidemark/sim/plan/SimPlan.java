@@ -2,6 +2,7 @@ package io.tidemark.sim.plan;
 
 import io.tidemark.model.SafetyRules;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * All that a run is made of, but the choices that its parts draw: those follow from the seed and the part's name. Two runs of equal
@@ -17,6 +18,7 @@ import java.util.List;
  * @param coordinatorLoops of each coordinator of each broker
  * @param racks over which brokers and consumers are spread, so that consumers read from followers; 0 for none
  * @param quotas in the order of their times
+ * @param tiering empty if brokers have no store
  */
 public record SimPlan(
         long seed,
@@ -29,7 +31,8 @@ public record SimPlan(
         List<TxnClientPlan> transactions,
         int coordinatorLoops,
         int racks,
-        List<QuotaStep> quotas) {
+        List<QuotaStep> quotas,
+        Optional<TierPlan> tiering) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -38,7 +41,7 @@ public record SimPlan(
             List<TimedFault> faults,
             List<ClientPlan> clients,
             long lengthMs) {
-        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1, 0, List.of());
+        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1, 0, List.of(), Optional.empty());
     }
 
     public SimPlan {
@@ -55,47 +58,142 @@ public record SimPlan(
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
         return new SimPlan(
-                seed, shape, rules, other, clients, lengthMs, members, transactions, coordinatorLoops, racks, quotas);
+                seed,
+                shape,
+                rules,
+                other,
+                clients,
+                lengthMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                racks,
+                quotas,
+                tiering);
     }
 
     /** The same with other clients. */
     public SimPlan withClients(List<ClientPlan> other) {
         return new SimPlan(
-                seed, shape, rules, faults, other, lengthMs, members, transactions, coordinatorLoops, racks, quotas);
+                seed,
+                shape,
+                rules,
+                faults,
+                other,
+                lengthMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                racks,
+                quotas,
+                tiering);
     }
 
     /** The same, longer or shorter. */
     public SimPlan withLengthMs(long otherMs) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, otherMs, members, transactions, coordinatorLoops, racks, quotas);
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                otherMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                racks,
+                quotas,
+                tiering);
     }
 
     /** The same with other members. */
     public SimPlan withMembers(List<MemberPlan> other) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, lengthMs, other, transactions, coordinatorLoops, racks, quotas);
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                other,
+                transactions,
+                coordinatorLoops,
+                racks,
+                quotas,
+                tiering);
     }
 
     /** The same with other clients of transactions. */
     public SimPlan withTransactions(List<TxnClientPlan> other) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, lengthMs, members, other, coordinatorLoops, racks, quotas);
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                members,
+                other,
+                coordinatorLoops,
+                racks,
+                quotas,
+                tiering);
     }
 
     /** The same with more or fewer loops. */
     public SimPlan withCoordinatorLoops(int other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions, other, racks, quotas);
+        return new SimPlan(
+                seed, shape, rules, faults, clients, lengthMs, members, transactions, other, racks, quotas, tiering);
     }
 
     /** The same with more or fewer racks. */
     public SimPlan withRacks(int other) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, other, quotas);
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                other,
+                quotas,
+                tiering);
     }
 
     /** The same with other quotas. */
     public SimPlan withQuotas(List<QuotaStep> other) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, lengthMs, members, transactions, coordinatorLoops, racks, other);
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                racks,
+                other,
+                tiering);
+    }
+
+    /** The same with other tiering. */
+    public SimPlan withTiering(Optional<TierPlan> other) {
+        return new SimPlan(
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                racks,
+                quotas,
+                other);
     }
 }

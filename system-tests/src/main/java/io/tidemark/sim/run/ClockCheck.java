@@ -5,6 +5,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.Topics;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.Violation;
 import java.time.Duration;
@@ -26,12 +27,14 @@ final class ClockCheck {
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final SimCluster cluster;
+    private final Topics topics;
     private final SortedSet<TopicPartition> known = new TreeSet<>();
 
     /** The highest epoch that a partition began with. An adoption leaves a gap, and a later restore raises all partitions above it. */
     private int highestFirstEpoch;
 
-    ClockCheck(SimCluster cluster) {
+    ClockCheck(SimCluster cluster, Topics topics) {
+        this.topics = topics;
         this.cluster = cluster;
     }
 
@@ -48,11 +51,12 @@ final class ClockCheck {
 
     private void checkStarts(TopicPartition partition) {
         for (ReplicaMirror replica : cluster.checks().mirrors().of(partition)) {
-            if (replica.startOffset() > 0) {
+            long start = topics.tierStart(partition).orElse(replica.startOffset());
+            if (start > 0) {
                 throw new Violation(
                         "KeptUntilOld",
                         "I26: broker " + replica.brokerId() + " deleted the records of " + partition + " below offset "
-                                + replica.startOffset() + ", which are seconds old");
+                                + start + ", which are seconds old");
             }
         }
     }

@@ -17,11 +17,14 @@ import io.tidemark.sim.plan.OperatorRequest;
 import io.tidemark.sim.plan.ProcessFault;
 import io.tidemark.sim.plan.SimFault;
 import io.tidemark.sim.plan.Target;
+import io.tidemark.sim.plan.TierFault;
 import io.tidemark.sim.plan.TimedFault;
 import io.tidemark.sim.plan.ZooKeeperFault;
+import io.tidemark.sim.tier.TierWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
@@ -33,6 +36,7 @@ import java.util.function.IntFunction;
 final class FaultStriker {
     private final SimWorld world;
     private final SimCluster cluster;
+    private final Optional<TierWorkload> tiers;
     private final ClusterLevers levers;
     private final Roles roles;
     private final Reassigner reassigner;
@@ -45,7 +49,8 @@ final class FaultStriker {
     private int cuts;
     private int others;
 
-    FaultStriker(SimWorld world, SimCluster cluster) {
+    FaultStriker(SimWorld world, SimCluster cluster, Optional<TierWorkload> tiers) {
+        this.tiers = tiers;
         this.world = world;
         this.cluster = cluster;
         this.levers = new ClusterLevers(cluster);
@@ -107,6 +112,22 @@ final class FaultStriker {
             onRequest(request);
         } else if (fault instanceof MoveRequest request) {
             onMove(request);
+        } else if (fault instanceof TierFault tier) {
+            tiers.ifPresent(workload -> onTier(tier, workload));
+        }
+    }
+
+    private void onTier(TierFault fault, TierWorkload workload) {
+        if (fault instanceof TierFault.Outage outage) {
+            OptionalInt broker = outage.who().map(roles::broker).orElseGet(OptionalInt::empty);
+            if (broker.isPresent() || outage.who().isEmpty()) {
+                others++;
+                lasting(fault, workload.store().fail(outage.kind(), broker));
+            }
+        } else if (fault instanceof TierFault.Trim trim) {
+            workload.operator().trim(trim.permille());
+        } else if (fault instanceof TierFault.Change change) {
+            workload.operator().change(change);
         }
     }
 

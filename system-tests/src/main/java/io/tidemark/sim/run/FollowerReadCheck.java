@@ -68,7 +68,7 @@ final class FollowerReadCheck implements Racks.Observer {
     private boolean isValid(ConsumerFetch.Entry entry) {
         return cluster.leader(entry.partition())
                 .flatMap(leader -> cluster.partitionOf(leader, entry.partition()))
-                .filter(leader -> leader.log().startOffset() <= entry.fetchOffset()
+                .filter(leader -> leader.tier().logStartOffset() <= entry.fetchOffset()
                         && entry.fetchOffset() <= leader.view().highWatermark())
                 .isPresent();
     }

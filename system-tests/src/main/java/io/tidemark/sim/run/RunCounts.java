@@ -2,6 +2,7 @@ package io.tidemark.sim.run;
 
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.quota.QuotaCounts;
+import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param transactions the same for transactions
  * @param fromFollowers records that followers gave to consumers
  * @param quotas runs with them, and those in which they held a request back
+ * @param tiers what happened to tiered topics
  */
 public record RunCounts(
         long events,
@@ -36,10 +38,11 @@ public record RunCounts(
         SortedMap<Coverage, Long> groups,
         SortedMap<TxnCoverage, Long> transactions,
         long fromFollowers,
-        QuotaCounts quotas) {
+        QuotaCounts quotas,
+        SortedMap<TierCoverage, Long> tiers) {
     /** Nothing happened yet. */
-    public static final RunCounts NONE =
-            new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE);
+    public static final RunCounts NONE = new RunCounts(
+            0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE, new TreeMap<>());
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
@@ -56,7 +59,8 @@ public record RunCounts(
                 sum(groups, other.groups),
                 sum(transactions, other.transactions),
                 fromFollowers + other.fromFollowers,
-                quotas.plus(other.quotas));
+                quotas.plus(other.quotas),
+                sum(tiers, other.tiers));
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, Duration elapsed) {
     private static final double NS_PER_S = 1e9;
 
-    /** So many runs with groups, transactions or quotas show everything that is counted of them. */
+    /** So many runs with groups, transactions, quotas or tiered topics show everything that is counted of them. */
     private static final int RUNS_FOR_COVERAGE = 50;
 
     /**
@@ -61,6 +62,11 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
         if (sum.transactions().getOrDefault(TxnCoverage.RUNS, 0L) >= RUNS_FOR_COVERAGE) {
             Stream.of(TxnCoverage.values())
                     .filter(what -> !what.needsDisaster() && !sum.transactions().containsKey(what))
+                    .forEach(what -> missed.add("no " + what.text()));
+        }
+        if (sum.tiers().getOrDefault(TierCoverage.RUNS, 0L) >= RUNS_FOR_COVERAGE) {
+            Stream.of(TierCoverage.values())
+                    .filter(what -> !sum.tiers().containsKey(what))
                     .forEach(what -> missed.add("no " + what.text()));
         }
         if (sum.quotas().runs() >= RUNS_FOR_COVERAGE

@@ -3,10 +3,12 @@ package io.tidemark.sim.run;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.MemberPlan;
 import io.tidemark.sim.plan.SimPlan;
+import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.sim.plan.TimedFault;
 import io.tidemark.sim.plan.TxnClientPlan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -55,6 +57,8 @@ public final class Shrinker {
         attempt(best.withCoordinatorLoops(1));
         attempt(best.withRacks(0));
         attempt(best.withQuotas(List.of()));
+        attempt(best.withTiering(Optional.empty()));
+        attempt(best.withTiering(best.tiering().map(TierPlan::calm)));
         cutLength();
         eachFault(Shrinker::shorter);
         eachFault(Shrinker::rounder);

@@ -5,14 +5,16 @@ import io.tidemark.checker.CheckOptions;
 import io.tidemark.checker.Checker;
 import io.tidemark.checker.KindFindings;
 import io.tidemark.checker.Verdict;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.server.broker.BrokerEnvironment;
 import io.tidemark.sim.SimCluster;
-import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimSettings;
+import io.tidemark.sim.SimStore;
 import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
+import io.tidemark.sim.Topics;
 import io.tidemark.sim.Trace;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.ClientObserver;
@@ -30,9 +32,12 @@ import io.tidemark.sim.plan.ClusterShape;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.ZooKeeperFault;
 import io.tidemark.sim.quota.SimQuotas;
+import io.tidemark.sim.tier.TierSetup;
+import io.tidemark.sim.tier.TierWorkload;
 import io.tidemark.sim.txn.TxnWorkload;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -56,6 +61,8 @@ public final class SimRun {
     private final SimPlan plan;
     private final SimWorld world;
     private final SimCluster cluster;
+    private final Optional<TierWorkload> tiers;
+    private final Topics topics;
     private final FaultStriker striker;
     private final FollowerReadCheck followerReads;
     private final SimQuotas quotas;
@@ -68,17 +75,21 @@ public final class SimRun {
         this.plan = plan;
         this.world = new SimWorld(plan.seed(), trace);
         world.clock().shiftWall(INTO_CLOCK_FLOORS);
-        this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan));
-        this.striker = new FaultStriker(world, cluster);
+        Optional<SimStore> store = plan.tiering().map(tiering -> TierSetup.store(world, tiering));
+        this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan), store);
         this.followerReads = new FollowerReadCheck(cluster);
+        Racks racks = racks();
+        this.tiers = plan.tiering().map(tiering -> new TierWorkload(cluster, store.orElseThrow(), tiering, racks));
+        this.topics = tiers.map(TierWorkload::topics).orElseGet(() -> Topics.untiered(cluster));
+        this.striker = new FaultStriker(world, cluster, tiers);
         this.quotas = new SimQuotas(world, cluster.hosts(), plan.quotas());
         ClientSite site =
-                new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks(), quotas);
+                new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks, quotas);
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
-        this.transactions = new TxnWorkload(cluster, site);
+        this.transactions = new TxnWorkload(cluster, site, topics);
         if (hasWrongClock(plan)) {
-            world.afterEach(new ClockCheck(cluster)::afterEvent);
+            world.afterEach(new ClockCheck(cluster, topics)::afterEvent);
         }
     }
 
@@ -100,10 +111,11 @@ public final class SimRun {
     /** Brokers compare their clocks only in plans with a wrong one, since that costs events. */
     private static SimSettings settings(SimPlan plan) {
         SimSettings settings = workloadSettings(plan);
-        return hasWrongClock(plan)
-                ? settings.withUpkeep(
-                        settings.upkeep().withClockTick(CLOCK_TICK).withRetentionCheck(RETENTION_CHECK))
-                : settings;
+        SimUpkeep upkeep = hasWrongClock(plan)
+                ? settings.upkeep().withClockTick(CLOCK_TICK).withRetentionCheck(RETENTION_CHECK)
+                : settings.upkeep();
+        return settings.withUpkeep(
+                plan.tiering().isPresent() ? upkeep.withRetentionCheck(TierSetup.RETENTION_CHECK) : upkeep);
     }
 
     private static SimSettings workloadSettings(SimPlan plan) {
@@ -133,12 +145,13 @@ public final class SimRun {
     /** Runs it to its end, or to the first violation. */
     public RunResult run() {
         try {
-            cluster.brokerIds().forEach(cluster::start);
-            cluster.await("all brokers are registered", this::isReady, STARTED);
-            cluster.createTopic(
+            cluster.startAll(STARTED);
+            tiers.ifPresent(TierWorkload::prepare);
+            topics.create(new TopicSpec(
+                    SimCluster.PARTITION.topic(),
                     partitions(plan.clients()),
-                    plan.shape().minInsyncReplicas(),
-                    configs(plan.shape().logs()));
+                    plan.shape().brokers(),
+                    configs(plan.shape())));
             if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.EarlyBackup)) {
                 if (!plan.transactions().isEmpty()) {
                     transactions.createTopics();
@@ -155,7 +168,9 @@ public final class SimRun {
             workload.start();
             groups.start();
             plan.transactions().forEach(transactions::start);
+            tiers.ifPresent(TierWorkload::start);
             cluster.run(Duration.ofMillis(plan.lengthMs()));
+            tiers.ifPresent(TierWorkload::stop);
             workload.stop();
             transactions.stop();
             striker.end();
@@ -167,14 +182,6 @@ public final class SimRun {
         return new RunResult.Clean(counts(), world.digest());
     }
 
-    /** The controller knows all brokers, since each has been told who that is. */
-    private boolean isReady() {
-        return cluster.hosts().values().stream()
-                .map(SimHost::process)
-                .allMatch(
-                        process -> process != null && process.metadata().view().controllerId() >= 0);
-    }
-
     private Workload workload(ClientSite site, List<ClientPlan> clients) {
         WorkloadSettings settings = WorkloadSettings.of(SimCluster.PARTITION.topic(), partitions(clients))
                 .withConsumers(1);
@@ -182,8 +189,10 @@ public final class SimRun {
         return new Workload(site, keyed, clients, event -> {}, ClientObserver.NONE);
     }
 
-    private static SortedMap<String, String> configs(ClusterShape.Logs logs) {
+    private static SortedMap<String, String> configs(ClusterShape shape) {
+        ClusterShape.Logs logs = shape.logs();
         SortedMap<String, String> configs = new TreeMap<>();
+        configs.put("min.insync.replicas", Integer.toString(shape.minInsyncReplicas()));
         configs.put("segment.bytes", Integer.toString(logs.segmentBytes()));
         if (logs.cleanup().compacts()) {
             configs.put("cleanup.policy", "compact");
@@ -214,6 +223,8 @@ public final class SimRun {
         if (checks.excused() == 0) {
             judge(workload.finish(LONGEST_DRAIN));
         }
+        workload.end();
+        tiers.ifPresent(TierWorkload::finish);
     }
 
     /** What clients saw has to be what they were promised. */
@@ -257,6 +268,7 @@ public final class SimRun {
                 groups.counts(),
                 transactions.counts(),
                 followerReads.records(),
-                quotas.counts());
+                quotas.counts(),
+                tiers.map(TierWorkload::counts).orElseGet(TreeMap::new));
     }
 }

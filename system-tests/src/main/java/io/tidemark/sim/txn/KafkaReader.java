@@ -3,18 +3,15 @@ package io.tidemark.sim.txn;
 import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
-import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
+import io.tidemark.sim.check.AbortedList;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.LogContents;
-import io.tidemark.sim.check.RecordMark;
-import io.tidemark.sim.check.TxnMark;
 import io.tidemark.sim.plan.TxnClientPlan;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -75,7 +72,7 @@ final class KafkaReader extends TxnReader {
             } else if (fetched != null && !fetched.batches.isEmpty()) {
                 advance(
                         topic,
-                        visible(fetched.batches, fetched.aborted, from),
+                        AbortedList.visible(fetched.batches, fetched.aborted, from),
                         fetched.batches.get(fetched.batches.size() - 1).lastOffset() + 1);
             }
             next();
@@ -112,31 +109,7 @@ final class KafkaReader extends TxnReader {
         if (result.error() != ErrorCode.NONE) {
             return TxnClient.Result.failed(result.error());
         }
-        List<BatchMark> batches = new ArrayList<>();
-        RecordBatches.of(result.batches().duplicate()).forEach(batch -> batches.add(LogContents.mark(batch)));
-        return TxnClient.Result.of(new Fetched(batches, result.aborted(), result.preferredReplica()));
-    }
-
-    /** The records that the application gets. Kafka's protocol has no marker offsets, so only an abort marker ends an aborted transaction. */
-    static List<RecordMark> visible(List<BatchMark> batches, List<AbortedTxn> aborted, long from) {
-        List<AbortedTxn> ahead = new ArrayList<>(aborted);
-        Set<Long> aborting = new HashSet<>();
-        List<RecordMark> records = new ArrayList<>();
-        for (BatchMark batch : batches) {
-            ahead.stream()
-                    .filter(each -> each.firstOffset() <= batch.lastOffset())
-                    .forEach(each -> aborting.add(each.producerId()));
-            ahead.removeIf(each -> each.firstOffset() <= batch.lastOffset());
-            TxnMark mark = batch.transaction();
-            if (mark == null
-                    || (!mark.isControl() && !aborting.contains(mark.producer().id()))) {
-                batch.records().stream()
-                        .filter(record -> record.offset() >= from)
-                        .forEach(records::add);
-            } else if (mark.marker() != null && !mark.marker().commit()) {
-                aborting.remove(mark.producer().id());
-            }
-        }
-        return records;
+        return TxnClient.Result.of(
+                new Fetched(LogContents.marks(result.batches()), result.aborted(), result.preferredReplica()));
     }
 }

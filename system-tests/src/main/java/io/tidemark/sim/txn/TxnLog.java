@@ -5,6 +5,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.check.AbortedList;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
@@ -16,8 +17,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The oracle for one topic: all batches that its replicas ever committed, without compaction or retention. A record is open until the next
@@ -28,6 +31,7 @@ final class TxnLog {
     private final TopicPartition partition;
     private final RunChecks cluster;
     private final Ledger ledger;
+    private final Supplier<OptionalLong> tierStart;
     private final NavigableMap<Long, Entry> records = new TreeMap<>();
     private final NavigableMap<Long, Entry> open = new TreeMap<>();
     private final SortedMap<String, Entry> byValue = new TreeMap<>();
@@ -69,7 +73,9 @@ final class TxnLog {
         }
     }
 
-    TxnLog(TxnTopic topic, RunChecks cluster, Ledger ledger) {
+    /** @param tierStart the log start offset that its tier has; empty if it is not tiered */
+    TxnLog(TxnTopic topic, RunChecks cluster, Ledger ledger, Supplier<OptionalLong> tierStart) {
+        this.tierStart = tierStart;
         this.topic = topic;
         this.partition = topic.partition();
         this.cluster = cluster;
@@ -85,8 +91,9 @@ final class TxnLog {
     }
 
     void afterEvent() {
+        OptionalLong ofTier = tierStart.get();
         for (ReplicaMirror mirror : cluster.mirrors().of(partition)) {
-            startOffset = Math.max(startOffset, mirror.startOffset());
+            startOffset = Math.max(startOffset, ofTier.orElse(mirror.startOffset()));
         }
         if (!isIntact()) {
             return;
@@ -208,14 +215,16 @@ final class TxnLog {
                 "a consumer at broker " + brokerId,
                 from,
                 to,
-                KafkaReader.visible(stored, replica.log().transactions().aborted(from, to), from));
+                AbortedList.visible(stored, replica.log().transactions().aborted(from, to), from));
         if (isIntact() && replica.view().role() == PartitionView.Role.LEADER) {
             long left = stored.stream()
                     .map(BatchMark::transaction)
                     .filter(mark -> mark != null && mark.marker() != null)
                     .count();
             ledger.count(TxnCoverage.CLEANED_MARKERS, topic == TxnTopic.COMPACTED ? markers - left : 0);
-            ledger.count(TxnCoverage.EXPIRED_RECORDS, records.headMap(from).size());
+            ledger.count(
+                    TxnCoverage.EXPIRED_RECORDS,
+                    records.headMap(Math.min(from, startOffset)).size());
         }
     }
 

@@ -14,6 +14,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
+import io.tidemark.sim.Topics;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.txn.TxnResponse;
@@ -50,6 +51,7 @@ public final class TxnWorkload {
     private final SimCluster cluster;
     private final SimWorld world;
     private final ClientSite site;
+    private final Topics topics;
     private final Ledger ledger;
     private final SortedMap<TxnTopic, TxnLog> logs = new TreeMap<>();
     private final List<TxnClient> writers = new ArrayList<>();
@@ -57,7 +59,13 @@ public final class TxnWorkload {
     private final SortedSet<String> groups = new TreeSet<>();
     private boolean isStopping;
 
+    /** With topics that are not tiered. */
     public TxnWorkload(SimCluster cluster, ClientSite site) {
+        this(cluster, site, Topics.untiered(cluster));
+    }
+
+    public TxnWorkload(SimCluster cluster, ClientSite site, Topics topics) {
+        this.topics = topics;
         this.cluster = cluster;
         this.world = cluster.world();
         this.site = site;
@@ -70,8 +78,8 @@ public final class TxnWorkload {
             return;
         }
         for (TxnTopic topic : TxnTopic.values()) {
-            cluster.createTopic(topic.spec(cluster.brokerIds().size()));
-            TxnLog log = new TxnLog(topic, cluster.checks(), ledger);
+            topics.create(topic.spec(cluster.brokerIds().size()));
+            TxnLog log = new TxnLog(topic, cluster.checks(), ledger, () -> topics.tierStart(topic.partition()));
             logs.put(topic, log);
             world.afterEach(log::afterEvent);
         }

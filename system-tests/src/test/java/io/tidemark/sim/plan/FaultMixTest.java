@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
 final class FaultMixTest {
     private static final int SEEDS = 1_000;
     private static final Mix EVERYTHING = new Mix(
-            new TreeSet<>(List.of(FaultFamily.values())),
-            Mix.ORDINARY.steps(),
-            SafetyRules.ALL,
-            TruncationMode.LEADER_EPOCH);
+                    new TreeSet<>(List.of(FaultFamily.values())),
+                    Mix.ORDINARY.steps(),
+                    SafetyRules.ALL,
+                    TruncationMode.LEADER_EPOCH)
+            .withTieredOneIn(3);
 
     // Fails if: FaultMix.draw() takes its chance from anything but the seed
     @Test

@@ -13,7 +13,9 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.HangingPart;
 import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.SimStore;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,7 +70,10 @@ final class PlanTextTest {
             MoveRequest.Plain.ADD_PARTITION,
             MoveRequest.Plain.ELECT_PREFERRED,
             MoveRequest.Plain.RESIGN,
-            MoveRequest.Alter.HARD_PAUSE);
+            MoveRequest.Alter.HARD_PAUSE,
+            new TierFault.Outage(SimStore.Outage.HUNG, Optional.of(TWO), 80),
+            new TierFault.Trim(500),
+            TierFault.Change.STOP_COPYING);
 
     // Failing seeds are kept: a plan outlives the draws only if its text is the whole of it.
     // Fails if: PlanText.write() leaves out the clients

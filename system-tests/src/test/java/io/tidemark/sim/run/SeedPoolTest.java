@@ -112,8 +112,8 @@ final class SeedPoolTest {
     void shouldSayWhatRunsShowedTooLittleOf() {
         // given
         RunReport.Floors floors = new RunReport.Floors(10, 5, 3, 2);
-        RunCounts sum =
-                new RunCounts(20, 30, 9, 2, 4, 0, 4, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE);
+        RunCounts sum = new RunCounts(
+                20, 30, 9, 2, 4, 0, 4, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE, new TreeMap<>());
 
         // then
         assertThat(new RunReport(2, sum, List.of(), Duration.ofSeconds(1)).missed(floors))
@@ -143,7 +143,22 @@ final class SeedPoolTest {
 
     private static RunResult clean(long seed) {
         return new RunResult.Clean(
-                new RunCounts(10, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE), seed);
+                new RunCounts(
+                        10,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        0,
+                        QuotaCounts.NONE,
+                        new TreeMap<>()),
+                seed);
     }
 
     private static RunResult everyTenthViolates(long seed) {

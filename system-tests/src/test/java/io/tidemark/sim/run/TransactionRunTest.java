@@ -21,9 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs of the ordinary mix that all have transactions. The other planted faults of transactions have scenarios. */
+/** Runs of the ordinary mix that all have transactions, and no tiers. The other planted faults of transactions have scenarios. */
 final class TransactionRunTest {
-    private static final Mix TRANSACTIONS = Mix.ORDINARY.withTransactionsOneIn(1);
+    private static final Mix TRANSACTIONS =
+            Mix.ORDINARY.withTransactionsOneIn(1).withTieredOneIn(0);
 
     // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
     @Test
@@ -68,7 +69,7 @@ final class TransactionRunTest {
     // Fails if: TxnMix draws from the randomness of another part; PlanText leaves out the clients of transactions
     @Test
     void shouldOnlyAddToAPlan() {
-        Mix without = Mix.ORDINARY.withTransactionsOneIn(0);
+        Mix without = TRANSACTIONS.withTransactionsOneIn(0);
         for (long seed = 1; seed <= 20; seed++) {
             SimPlan plain = FaultMix.draw(seed, without);
             SimPlan plan = FaultMix.draw(seed, TRANSACTIONS);

@@ -1,0 +1,56 @@
+package io.tidemark.sim;
+
+import io.tidemark.tiering.testkit.MemoryStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The objects of a run, which one cluster or two reach through their {@link SimStore}. */
+public final class SimBucket {
+    private final MemoryStore memory = new MemoryStore();
+    private final List<Observer> observers = new ArrayList<>();
+
+    /** Hears of each change after it was made. */
+    public interface Observer {
+        /** @param before null if there was no such object */
+        void put(String key, byte @Nullable [] before);
+
+        void deleted(String key);
+    }
+
+    public void observe(Observer observer) {
+        observers.add(observer);
+    }
+
+    /** Only for reading: what changes through it is not observed. */
+    public MemoryStore memory() {
+        return memory;
+    }
+
+    /** The keys with that prefix, ascending. */
+    public List<String> keys(String prefix) {
+        return memory.list(prefix, "", Integer.MAX_VALUE).join();
+    }
+
+    public boolean has(String key) {
+        return memory.objects().containsKey(key);
+    }
+
+    /** The object, which must exist. */
+    public ByteBuffer get(String key) {
+        return ByteBuffer.wrap(Objects.requireNonNull(memory.objects().get(key), key));
+    }
+
+    void put(String key, byte[] bytes) {
+        byte[] before = memory.objects().put(key, bytes);
+        observers.forEach(observer -> observer.put(key, before));
+    }
+
+    void delete(String key) {
+        if (memory.objects().remove(key) != null) {
+            observers.forEach(observer -> observer.deleted(key));
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.tidemark.sim.tier;
+
+import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.model.Acks;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimStore;
+import io.tidemark.sim.Topics;
+import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.client.ClientObserver;
+import io.tidemark.sim.client.ClientSite;
+import io.tidemark.sim.client.Racks;
+import io.tidemark.sim.client.Workload;
+import io.tidemark.sim.client.WorkloadSettings;
+import io.tidemark.sim.plan.ClientPlan;
+import io.tidemark.sim.plan.TierPlan;
+import io.tidemark.tiering.format.Manifest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The tiered topics of a run: one more topic with its producer and operator, a reader of old records, and the checks at the end (R10). */
+public final class TierWorkload {
+    /** The only partition of the topic that is trimmed, reconfigured and deleted. */
+    public static final TopicPartition TRIMMED = new TopicPartition("trimmed", 0);
+
+    /** It covers the longest pause after a failed call, and the time for which an unread block is pinned. */
+    static final Duration SETTLED_WITHIN = Duration.ofSeconds(30);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+    private static final ClientPlan PRODUCER = new ClientPlan(110, Acks.ALL, ProducerConfig.Idempotence.ON, 0, 40);
+    private static final int LAST_READER = 502;
+
+    private final SimCluster cluster;
+    private final SimStore store;
+    private final TierPlan plan;
+    private final Counts counts = new Counts();
+    private final TierChecks checks;
+    private final TierOperator operator;
+    private final HistoryReader reader;
+    private final Workload producer;
+
+    /** For a cluster with that store, before its brokers start. */
+    public TierWorkload(SimCluster cluster, SimStore store, TierPlan plan, Racks racks) {
+        this.cluster = cluster;
+        this.store = store;
+        this.plan = plan;
+
+        checks = new TierChecks(cluster, store.bucket(), plan, counts);
+        operator = new TierOperator(cluster, checks, TRIMMED, plan, counts);
+        reader = new HistoryReader(cluster, checks, racks, counts);
+        ClientSite site = new ClientSite(cluster.world(), cluster.network(), cluster.hosts(), this::acknowledging);
+        producer = new Workload(
+                site,
+                WorkloadSettings.of(TRIMMED.topic(), 1).withConsumers(0),
+                List.of(PRODUCER),
+                event -> {},
+                ClientObserver.NONE);
+    }
+
+    /** The checks no longer observe the replicas of a deleted topic. */
+    private void acknowledging(int brokerId, TopicPartition partition, long offset, String value) {
+        if (cluster.checks().recorded(partition) != null) {
+            cluster.acknowledging(brokerId, partition, offset, value);
+        }
+    }
+
+    public SimStore store() {
+        return store;
+    }
+
+    /** Creates topics with a tier, unless they are compacted. */
+    public Topics topics() {
+        return checks;
+    }
+
+    public TierOperator operator() {
+        return operator;
+    }
+
+    TierChecks checks() {
+        return checks;
+    }
+
+    /** Creates the additional topic, in a cluster that runs. */
+    public void prepare() {
+        counts.add(TierCoverage.RUNS, 1);
+
+        SortedMap<String, String> configs = TierSetup.limits("retention", plan.retention());
+        configs.put("unclean.leader.election.enable", Boolean.toString(plan.unclean()));
+        int replicas = Math.min(3, cluster.brokerIds().size());
+        configs.put("min.insync.replicas", Integer.toString(Math.min(2, replicas)));
+        checks.create(new TopicSpec(TRIMMED.topic(), 1, replicas, configs));
+    }
+
+    /** The clients begin, and the store becomes flaky. */
+    public void start() {
+        store.flaky(plan.flakyPermille());
+        producer.start();
+        reader.next();
+    }
+
+    /** The reverse. */
+    public void stop() {
+        store.flaky(0);
+        producer.end();
+        reader.stop();
+    }
+
+    /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
+    public void finish() {
+        await(cluster, TierRule.R10, this::unsettled);
+        Probe probe = new Probe(cluster, LAST_READER);
+        for (TieredLog log : checks.logs()) {
+            // The last reader of the history has read the others.
+            if (log.recorded() != null
+                    && !(log.isIntact() && log.partition().topic().equals(SimCluster.PARTITION.topic()))) {
+                readAll(log, probe);
+            }
+        }
+        Optional<TieredLog> first = checks.log(SimCluster.PARTITION);
+        switch (plan.finale()) {
+            case HUNG_STORE -> first.ifPresent(log -> new HungStore(cluster, store, probe, counts).play());
+            case RESTORE -> first.ifPresent(log -> new SecondCluster(cluster, store, checks, counts).play());
+            case NONE -> {}
+        }
+    }
+
+    private void readAll(TieredLog log, Probe probe) {
+        FullRead read = new FullRead(probe, log.partition(), Optional.of(new ReadChecks(log)));
+        await(cluster, TierRule.R6, () -> read.isDone() ? Optional.empty() : Optional.of(read.toString()));
+        for (BatchMark batch : read.batches()) {
+            BatchMark tiered = log.stored().bound().get(batch.baseOffset());
+            Manifest binding = log.stored().binding();
+            if (binding != null
+                    && batch.lastOffset() < binding.endOffset()
+                    && batch.baseOffset() >= binding.startOffset()
+                    && !batch.equals(tiered)) {
+                throw TierRule.R6.violation(
+                        "the last reader of " + log.partition() + " gets " + batch + ", and the tier has " + tiered);
+            }
+        }
+    }
+
+    /** Lets time pass until there is no problem. */
+    static void await(SimCluster cluster, TierRule rule, Supplier<Optional<String>> problem) {
+        for (long left = SETTLED_WITHIN.dividedBy(POLL_INTERVAL); problem.get().isPresent(); left--) {
+            if (left == 0) {
+                throw rule.violation(problem.get().orElseThrow());
+            }
+            cluster.run(POLL_INTERVAL);
+        }
+    }
+
+    private Optional<String> unsettled() {
+        if (!operator.isIdle() || store.hasPendingChanges()) {
+            return Optional.of("a trim is not acknowledged, or the bucket keeps changing");
+        }
+        return checks.logs().stream()
+                .flatMap(log -> unsettled(log).map(problem -> log.partition() + ": " + problem).stream())
+                .findFirst();
+    }
+
+    private Optional<String> unsettled(TieredLog log) {
+        PartitionState state = log.recorded();
+        Manifest head = log.stored().head();
+        if (state == null
+                && !log.partition().equals(TRIMMED)
+                && cluster.checks().wasRestored()) {
+            // The backup lacks the partition, and nothing sweeps an unknown one.
+            return Optional.empty();
+        }
+        if (state == null || !state.tier().isTiered()) {
+            if (head == null || !head.closed()) {
+                return Optional.of("the tier is not purged");
+            }
+        } else {
+            Partition leader = cluster.partitionOf(Math.max(1, state.leader()), log.partition())
+                    .orElse(null);
+            if (leader == null || !leader.view().leadsIn(state.leaderEpoch())) {
+                return Optional.of("there is no leader");
+            }
+            Optional<String> behind = behind(state, leader, head);
+            if (behind.isPresent()) {
+                return behind;
+            }
+        }
+        List<String> orphans = log.stored().orphans();
+        return orphans.isEmpty() ? Optional.empty() : Optional.of("there are orphans: " + orphans);
+    }
+
+    private Optional<String> behind(PartitionState state, Partition leader, @Nullable Manifest head) {
+        String status = " ("
+                + cluster.machine(state.leader())
+                        .running()
+                        .broker()
+                        .tiering()
+                        .replicas()
+                        .status(state.partition()) + ")";
+        if (head == null || head.name().writer().leaderEpoch() != state.leaderEpoch()) {
+            return Optional.of("the leader has not opened the tier" + status);
+        }
+        if (TierSetup.isSet(cluster, state.partition().topic(), TierSetup.COPY_DISABLE)) {
+            return Optional.empty();
+        }
+        if (head.endOffset() < leader.view().lastStableOffset()) {
+            return Optional.of("the tier ends at " + head.endOffset() + ", below "
+                    + leader.view().lastStableOffset() + status);
+        }
+        long mostBytes = plan.local().bytes() + 2L * TierSetup.SEGMENT_BYTES;
+        return state.replicas().stream()
+                .filter(id -> plan.local().bytes() > 0
+                        && cluster.partitionOf(id, state.partition())
+                                .filter(replica -> replica.log().sizeBytes() > mostBytes)
+                                .isPresent())
+                .findFirst()
+                .map(id -> "broker " + id + " does not evict");
+    }
+
+    /** What has happened so far. */
+    public SortedMap<TierCoverage, Long> counts() {
+        SortedMap<TierCoverage, Long> all = counts.all();
+        if (store.lateChanges() > 0) {
+            all.put(TierCoverage.LATE_CHANGES, store.lateChanges());
+        }
+        return all;
+    }
+}

@@ -1,0 +1,249 @@
+package io.tidemark.sim.tier;
+
+import io.tidemark.model.ActiveProducer;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.SimBucket;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.ReplicaMirror;
+import io.tidemark.sim.check.TxnMark;
+import io.tidemark.sim.plan.TierPlan;
+import io.tidemark.tiering.format.Manifest;
+import io.tidemark.tiering.format.TierKeys;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** One tiered partition: its replicas are checked against its objects after each event (R2, R4, R7). */
+final class TieredLog {
+    private final SimCluster cluster;
+    private final TopicPartition partition;
+    private final Counts counts;
+    private final LogOracle oracle;
+    private final StoredTier stored;
+    private final SortedMap<Integer, Seen> seen = new TreeMap<>();
+    private final NavigableMap<Long, BatchMark> committed = new TreeMap<>();
+
+    /** What was last seen of a replica. */
+    private static final class Seen {
+        private @Nullable PartitionView view;
+        private int generation = -1;
+        private int batches;
+        private long start;
+        private long end;
+        private boolean hadMinIsr;
+        private boolean areProducersChecked;
+        private int waitedInEpoch = -1;
+    }
+
+    TieredLog(SimCluster cluster, SimBucket bucket, PartitionState first, TierPlan.Limit retention, Counts counts) {
+        this.cluster = cluster;
+        this.partition = first.partition();
+        this.counts = counts;
+        this.oracle = new LogOracle(retention);
+        this.stored =
+                new StoredTier(partition, new TierKeys(first.topicId(), partition.partition()), bucket, oracle, counts);
+    }
+
+    TopicPartition partition() {
+        return partition;
+    }
+
+    LogOracle oracle() {
+        return oracle;
+    }
+
+    StoredTier stored() {
+        return stored;
+    }
+
+    /** Null once the topic is deleted. */
+    @Nullable
+    PartitionState recorded() {
+        return cluster.checks().recorded(partition);
+    }
+
+    /** Whether ZooKeeper no longer has that generation, or has the settings that end it. */
+    boolean isPurged(int generation) {
+        PartitionState state = recorded();
+        return state == null
+                || state.tier().generation() != generation
+                || !TierSetup.isSet(cluster, partition.topic(), TierSetup.ENABLE);
+    }
+
+    /** Whether no committed batch was lost, so that {@link #committed} is the log. */
+    boolean isIntact() {
+        return recorded() != null && cluster.checks().isIntact(partition);
+    }
+
+    /** By base offset, all batches that were ever committed. */
+    NavigableMap<Long, BatchMark> committed() {
+        cluster.checks()
+                .committed(partition, committed.size())
+                .forEach(batch -> committed.put(batch.baseOffset(), batch));
+        return committed;
+    }
+
+    void afterEvent() {
+        PartitionState recorded = recorded();
+        if (recorded == null) {
+            stored.abandon();
+            return;
+        }
+        if (stored.binding(recorded.tier().generation()) == null) {
+            stored.ends().forEach((generation, end) -> oracle.release(isPurged(generation) ? end : 0));
+        }
+        for (ReplicaMirror mirror : cluster.checks().mirrors().of(partition)) {
+            PartitionView view = mirror.view();
+            PartitionState state = mirror.state();
+            if (view != null && state != null) {
+                Seen last = seen.computeIfAbsent(mirror.brokerId(), unseen -> new Seen());
+                follow(mirror, view, state, last);
+                check(mirror, view, state, last);
+            }
+        }
+    }
+
+    // The same view means that nothing moved.
+    @SuppressWarnings("ReferenceEquality")
+    private void follow(ReplicaMirror mirror, PartitionView view, PartitionState state, Seen last) {
+        if (last.generation != mirror.generation()) {
+            last.generation = mirror.generation();
+            last.batches = 0;
+            last.areProducersChecked = false;
+        }
+        SimProcess process = cluster.machine(mirror.brokerId()).process();
+        if (process != null) {
+            oracle.wallTime(process.brokerClock().wallMs());
+        }
+        if (mirror.leads()) {
+            List<BatchMark> batches = mirror.batches();
+            while (last.batches < batches.size()) {
+                oracle.written(batches.get(last.batches++));
+            }
+        } else if (state.leader() == mirror.brokerId()
+                && state.tier().lossEpoch() >= 0
+                && last.waitedInEpoch != state.leaderEpoch()) {
+            last.waitedInEpoch = state.leaderEpoch();
+            counts.addIf(last.view == null || !last.view.leadsIn(state.leaderEpoch()), TierCoverage.WAITING_LEADERS);
+        }
+        boolean hasMinIsr = mirror.leads() && state.isr().size() >= state.effectiveMinIsr();
+        if (mirror.leads() && (view != last.view || hasMinIsr != last.hadMinIsr)) {
+            // The ISR may shrink in the event in which the offset rose.
+            boolean hadMinIsr = last.hadMinIsr && last.view != null && last.view.leadsIn(view.leaderEpoch());
+            oracle.stable(view.leaderEpoch(), view.lastStableOffsetFrom(mirror.startOffset()), hasMinIsr || hadMinIsr);
+        }
+        last.hadMinIsr = hasMinIsr;
+        last.view = view;
+    }
+
+    private void check(ReplicaMirror mirror, PartitionView view, PartitionState state, Seen last) {
+        int generation = state.tier().generation();
+        long tierEnd = stored.ends().getOrDefault(generation, 0L);
+        long start = mirror.startOffset();
+        if (start != last.start) {
+            checkEvicted(mirror);
+            boolean isTiered = start > last.start && start > oracle.released();
+            counts.addIf(isTiered, start > last.end ? TierCoverage.RESTARTS : TierCoverage.EVICTIONS);
+        }
+        last.start = start;
+        last.end = mirror.logEnd();
+        if (!last.areProducersChecked && start > 0 && !mirror.batches().isEmpty()) {
+            last.areProducersChecked = true;
+            checkProducers(mirror);
+        }
+        if (mirror.leads()) {
+            long believed =
+                    replica(mirror).map(replica -> replica.tier().endOffset()).orElse(0L);
+            if (believed > tierEnd && generation > 0) {
+                throw TierRule.R2.violation(who(mirror) + " may evict up to " + believed
+                        + ", but later writers need to keep only what is below " + tierEnd);
+            }
+            Manifest binding = stored.binding(generation);
+            if (binding != null && view.leaderEpoch() >= binding.name().writer().leaderEpoch()) {
+                checkContinues(mirror, binding);
+            }
+        }
+    }
+
+    private void checkEvicted(ReplicaMirror mirror) {
+        Manifest binding = stored.binding();
+        long tierEnd = binding == null ? 0 : binding.endOffset();
+        if (mirror.startOffset() > tierEnd && !oracle.mayStartAt(mirror.startOffset())) {
+            throw TierRule.R2.violation(
+                    who(mirror) + " has nothing below " + mirror.startOffset() + ", and the tier ends at " + tierEnd);
+        }
+    }
+
+    /** Logs that agree on a batch agree on all before it. */
+    private void checkContinues(ReplicaMirror leader, Manifest binding) {
+        if (leader.logEnd() < binding.endOffset()) {
+            throw TierRule.R4.violation(who(leader) + " leads with a log that ends at " + leader.logEnd()
+                    + ", below the tier end " + binding.endOffset());
+        }
+        if (!binding.extents().isEmpty()) {
+            BatchMark tiered = stored.bound().lastEntry().getValue();
+            if (!leader.holds(tiered)) {
+                throw TierRule.R4.violation(
+                        who(leader) + " leads without the tiered " + tiered.text() + " of epoch " + tiered.epoch());
+            }
+        }
+    }
+
+    /** A replica knows the producers of the batches that only the tier has. Trims and retention may make it forget them. */
+    private void checkProducers(ReplicaMirror mirror) {
+        BatchMark last = mirror.batches().get(mirror.batches().size() - 1);
+        Optional<Partition> replica = replica(mirror);
+        if (!isIntact() || oracle.released() > 0 || replica.isEmpty() || mirror.logEnd() != last.lastOffset() + 1) {
+            return;
+        }
+        BatchMark agreed = committed().get(last.baseOffset());
+        // A batch that is not committed yet is judged when it is, unless more have followed.
+        if (agreed == null || !agreed.isSame(last)) {
+            Objects.requireNonNull(seen.get(mirror.brokerId())).areProducersChecked = false;
+            return;
+        }
+        SortedMap<Long, Long> known = new TreeMap<>();
+        SortedMap<Long, Long> expected = new TreeMap<>();
+        SortedSet<Long> transactional = new TreeSet<>();
+        for (BatchMark batch : committed.headMap(last.baseOffset(), true).values()) {
+            TxnMark mark = batch.transaction();
+            long id = batch.details().producerId();
+            if (mark != null) {
+                transactional.add(id);
+                expected.merge(
+                        id,
+                        mark.isControl() ? -1 : batch.baseOffset(),
+                        (open, next) -> open < 0 || next < 0 ? next : open);
+            } else if (id >= 0) {
+                expected.put(id, (long) batch.details().lastSequence());
+            }
+        }
+        for (ActiveProducer each : replica.get().log().transactions().producers()) {
+            long id = each.producer().id();
+            known.put(id, transactional.contains(id) ? each.openTxnFirstOffset() : each.lastSequence());
+        }
+        if (!known.equals(expected)) {
+            throw TierRule.R7.violation(who(mirror) + " has these last sequences or open transactions by producer: "
+                    + known + ", not " + expected);
+        }
+    }
+
+    private Optional<Partition> replica(ReplicaMirror mirror) {
+        return cluster.partitionOf(mirror.brokerId(), partition);
+    }
+
+    private String who(ReplicaMirror mirror) {
+        return "broker " + mirror.brokerId() + " of " + partition;
+    }
+}

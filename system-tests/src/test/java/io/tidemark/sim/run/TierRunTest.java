@@ -1,0 +1,89 @@
+package io.tidemark.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.sim.Trace;
+import io.tidemark.sim.plan.FaultMix;
+import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.SimPlan;
+import io.tidemark.sim.tier.TierCoverage;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs of the ordinary mix that all have tiered topics. */
+final class TierRunTest {
+    private static final Mix TIERED = Mix.ORDINARY.withTieredOneIn(1);
+
+    // Fails if: TierMix draws no trims; TierSetup sets no local retention
+    @Test
+    void shouldViolateNothingAndShowAllThatIsCounted() {
+        Set<TierCoverage> missing = EnumSet.allOf(TierCoverage.class);
+
+        for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
+            RunResult result = run(seed, TIERED, Trace.OFF);
+            assertThat(result.violated())
+                    .as("./tidemark-sim replay %d --tiered-one-in 1", seed)
+                    .isEmpty();
+            missing.removeAll(result.counts().tiers().keySet());
+        }
+
+        assertThat(missing).isEmpty();
+    }
+
+    // R1, R2, R3, R4, R5, R6, R7, R8, R9, R10. The search goes on from the recorded seed, since any change of timing
+    // moves it.
+    // Fails if: the named check is removed
+    @ParameterizedTest
+    @CsvSource({
+        "UPLOAD_ONLY_STABLE, TieredIsStable, 10, 2",
+        "CLAIM_BEFORE_LIST, HeadCoversEvicted, 10, 31",
+        "LIST_CONFIRMS_MANIFEST, HeadCoversEvicted, 10, 7",
+        "SWEEP_WHEN_CONFIRMED, HeadIsWhole, 10, 1",
+        "LOSS_WAITS_FOR_TIER, LeaderContinuesTier, 10, 2",
+        "UPLOAD_NEEDS_MIN_ISR, LeaderContinuesTier, 10, 12",
+        "LOG_START_OF_TIER, LogStartIsTrue, 10, 2",
+        "PART_LISTS_LATER_ABORTS, CommittedReads, 1, 4",
+        "RESTART_KEEPS_PRODUCERS, RestartKnowsProducers, 10, 8",
+        "ONLY_LOSS_WAITS, ServesWithoutStore, 10, 8",
+        "RESTORE_RAISES_GENERATION, RestoreKeepsAll, 10, 7",
+        "SWEEP_COVERS_LOWER_WRITERS, TiersSettle, 10, 1"
+    })
+    void shouldFindAPlantedFault(SafetyRule waived, String check, int transactionsOneIn, long recorded) {
+        Mix planted = TIERED.withTransactionsOneIn(transactionsOneIn).with(SafetyRules.without(waived));
+
+        boolean isFound = LongStream.range(recorded, recorded + 100)
+                .anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
+
+        assertThat(isFound).as("%s in 100 seeds from %d", check, recorded).isTrue();
+    }
+
+    // Fails if: the store draws from anything but the run's randomness
+    @Test
+    void shouldRepeatARunWithAndWithoutATrace() {
+        assertThat(run(3, TIERED, Trace.lastLines(1))).isEqualTo(run(3, TIERED, Trace.OFF));
+    }
+
+    // Fails if: TierMix draws from the randomness of another part
+    @Test
+    void shouldOnlyAddToAPlan() {
+        for (long seed = 1; seed <= 20; seed++) {
+            SimPlan plain = FaultMix.draw(seed, TIERED.withTieredOneIn(0));
+            SimPlan plan = FaultMix.draw(seed, TIERED);
+
+            assertThat(plan.faults()).containsAll(plain.faults());
+            assertThat(plan.withFaults(plain.faults()).withTiering(Optional.empty()))
+                    .isEqualTo(plain);
+        }
+    }
+
+    private static RunResult run(long seed, Mix mix, Trace trace) {
+        return new SimRun(FaultMix.draw(seed, mix), trace).run();
+    }
+}
