@@ -41,7 +41,9 @@ final class BesideKafka {
             produceFor(
                     variant,
                     variant.site() == kafka ? plan.warmUp() : plan.warmUp().dividedBy(2));
-            variant.site().awaitUploads(variant.topic());
+            if (variant.isTiered()) {
+                variant.site().awaitUploads(variant.topic());
+            }
         }
         for (int round = 0; round < plan.rounds(); round++) {
             double[] rates = new double[variants.size()];
@@ -65,8 +67,8 @@ final class BesideKafka {
         if (variant.isTiered()) {
             plan.report(
                     "produce, tiered: MiB/s uploaded meanwhile", site.system, Site.mibPerSecond(uploaded, elapsedNs));
+            site.awaitUploads(variant.topic());
         }
-        site.awaitUploads(variant.topic());
         return rate;
     }
 
@@ -82,7 +84,6 @@ final class BesideKafka {
         List<Site.Topic> topics = List.of(fill(tidemark, endOffset), fill(kafka, endOffset));
         for (int which = 0; which < sites.size(); which++) {
             sites.get(which).awaitEviction(topics.get(which), endOffset);
-            sites.get(which).awaitUploads(topics.get(which));
         }
         // Round 0 is the warm-up.
         for (int round = 0; round <= plan.rounds(); round++) {
@@ -90,6 +91,7 @@ final class BesideKafka {
             for (int which : Plan.order(round, sites.size())) {
                 try (Reader reader = new Reader(sites.get(which), topics.get(which), endOffset)) {
                     rates[which] = reader.readAll();
+                    System.err.printf("tiering: %s has read 50 partitions%n", sites.get(which).system);
                 }
             }
             if (round > 0) {

@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,8 +33,8 @@ final class Site {
 
     private static final int BATCH_BYTES = 256 << 10;
     private static final int RECORDS_PER_RUN = 240;
+    private static final int PART_RECORDS = 65 * RECORDS_PER_MIB;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
-    private static final Duration SETTLED_AFTER = Duration.ofMillis(800);
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     final String system;
@@ -131,24 +133,27 @@ final class Site {
                 .sum();
     }
 
-    /** Returns when uploads have paused. */
+    /** Returns when no partition has a whole part or segment left to upload. */
     void awaitUploads(Topic topic) throws ExecutionException, InterruptedException {
-        long tiered = tieredRecords(topic);
-        long changedNs = clock.monotonicNs();
-        while (clock.monotonicNs() - changedNs < SETTLED_AFTER.toNanos()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
-            long now = tieredRecords(topic);
-            changedNs = now == tiered ? changedNs : clock.monotonicNs();
-            tiered = now;
-        }
+        List<Long> ends = offsets(topic, OffsetSpec::latest);
+        await("uploaded", topic, OffsetSpec::latestTiered, partition -> ends.get(partition) - PART_RECORDS - 1);
     }
 
     /** Returns when no partition has a record below the offset on its disk. */
     void awaitEviction(Topic topic, long offset) throws ExecutionException, InterruptedException {
+        await("evicted", topic, OffsetSpec::earliestLocal, partition -> offset);
+    }
+
+    private void await(String what, Topic topic, Supplier<OffsetSpec> spec, IntToLongFunction atLeast)
+            throws ExecutionException, InterruptedException {
         long deadlineNs = clock.monotonicNs() + PATIENCE.toNanos();
-        while (offsets(topic, OffsetSpec::earliestLocal).stream().anyMatch(start -> start < offset)) {
+        while (true) {
+            List<Long> now = offsets(topic, spec);
+            if (IntStream.range(0, now.size()).allMatch(index -> now.get(index) >= atLeast.applyAsLong(index))) {
+                return;
+            }
             if (clock.monotonicNs() > deadlineNs) {
-                throw new IllegalStateException(system + " has not evicted " + topic.name() + " below " + offset);
+                throw new IllegalStateException(system + " has " + what + " " + topic.name() + " only up to " + now);
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }
@@ -157,8 +162,10 @@ final class Site {
     private List<Long> offsets(Topic topic, Supplier<OffsetSpec> spec) throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
         topic.all().forEach(partition -> asked.put(partition, spec.get()));
-        return admin.listOffsets(asked).all().get().values().stream()
-                .map(ListOffsetsResultInfo::offset)
+        Map<TopicPartition, ListOffsetsResultInfo> found =
+                admin.listOffsets(asked).all().get();
+        return topic.all().stream()
+                .map(partition -> Objects.requireNonNull(found.get(partition)).offset())
                 .toList();
     }
 
