@@ -100,7 +100,10 @@ final class Site {
                 .all()
                 .get();
         producer.partitionsFor(name);
-        return new Topic(name, partitions);
+        Topic topic = new Topic(name, partitions);
+        // If a Kafka leader refuses a producer's first batch and takes its second, the first stays out of sequence for good.
+        await("opened", topic, OffsetSpec::latest, partition -> 0);
+        return topic;
     }
 
     /** Writes to the partitions in turn while the count of records so far passes the test. Returns it when all are acknowledged. */
