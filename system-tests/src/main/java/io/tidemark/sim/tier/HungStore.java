@@ -7,6 +7,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimStore;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -31,22 +32,40 @@ final class HungStore {
 
     void play() {
         // With this record no replica's last batch is older than an election that may have lost records.
-        serve("before the outage");
-        cluster.await("all replicas are at rest", cluster.checks()::isAtRest, TierWorkload.SETTLED_WITHIN);
+        commit("before the outage");
         Runnable end = store.fail(SimStore.Outage.HUNG, OptionalInt.empty());
-        PartitionState state = Objects.requireNonNull(cluster.checks().recorded(PARTITION));
-        state.replicas().stream().filter(id -> id != state.leader()).findFirst().ifPresent(cluster::transferLeader);
+        int before = recorded().leader();
+        recorded().replicas().stream().filter(id -> id != before).findFirst().ifPresent(cluster::transferLeader);
         cluster.run(SERVED_WITHIN);
-        counts.addIf(
-                Objects.requireNonNull(cluster.checks().recorded(PARTITION)).leader() != state.leader(),
-                TierCoverage.HUNG_STORES);
+        counts.addIf(recorded().leader() != before, TierCoverage.HUNG_STORES);
+        // Pushes and fetches may still pause after the faults of the run, so only the second record is timed.
+        commit("after the failover");
         serve("during the outage");
         end.run();
     }
 
+    private void commit(String value) {
+        awaitRest();
+        cluster.produce(recorded().leader(), value);
+        cluster.run(Probe.BACKOFF);
+        awaitRest();
+    }
+
+    private void awaitRest() {
+        TierWorkload.await(
+                cluster,
+                TierRule.R8,
+                () -> cluster.checks().isAtRest()
+                        ? Optional.empty()
+                        : Optional.of("the replicas do not come to rest: " + recorded()));
+    }
+
+    private PartitionState recorded() {
+        return Objects.requireNonNull(cluster.checks().recorded(PARTITION));
+    }
+
     private void serve(String value) {
-        int leader =
-                Objects.requireNonNull(cluster.checks().recorded(PARTITION)).leader();
+        int leader = recorded().leader();
         long offset = cluster.partitionOf(leader).orElseThrow().log().end().offset();
         cluster.produce(leader, value);
         AtomicBoolean isRead = new AtomicBoolean();

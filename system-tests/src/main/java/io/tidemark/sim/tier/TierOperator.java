@@ -9,6 +9,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.plan.TierFault;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.format.Manifest;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -50,6 +51,24 @@ public final class TierOperator {
         log().oracle().release(offset);
         trims++;
         attempt(offset);
+    }
+
+    /**
+     * After a purge each replica has only its local log. So a new generation may begin below the log of its next leader, whose tier is then
+     * stuck until an operator trims it.
+     */
+    void closeGapOfPurge() {
+        checks.log(partition).map(TieredLog::stored).ifPresent(stored -> {
+            Manifest head = stored.head();
+            if (isIdle() && head != null && !head.extents().isEmpty()) {
+                Collection<Long> purgedEnds =
+                        stored.ends().headMap(head.name().writer().generation()).values();
+                leader().map(leader -> leader.log().startOffset())
+                        .filter(start ->
+                                start > head.endOffset() && purgedEnds.stream().anyMatch(end -> end >= start))
+                        .ifPresent(this::trimTo);
+            }
+        });
     }
 
     private void attempt(long wanted) {

@@ -115,7 +115,10 @@ public final class TierWorkload {
 
     /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
     public void finish() {
-        await(cluster, TierRule.R10, this::unsettled);
+        await(cluster, TierRule.R10, () -> {
+            operator.closeGapOfPurge();
+            return unsettled();
+        });
         Probe probe = new Probe(cluster, LAST_READER);
         for (TieredLog log : checks.logs()) {
             // The last reader of the history has read the others.
