@@ -101,7 +101,8 @@ final class Site {
                 .get();
         producer.partitionsFor(name);
         Topic topic = new Topic(name, partitions);
-        // If a Kafka leader refuses a producer's first batch and takes its second, the first stays out of sequence for good.
+        // If a Kafka leader refuses a producer's first batch and takes its second, the first stays out of sequence for
+        // good.
         await("opened", topic, OffsetSpec::latest, partition -> 0);
         return topic;
     }

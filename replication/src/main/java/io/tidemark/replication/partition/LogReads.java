@@ -70,7 +70,11 @@ final class LogReads {
         if (result instanceof ReadResult.Corrupt) {
             return new FollowerRead.Refused(ErrorCode.CORRUPT_MESSAGE, log.startOffset());
         }
-        return new FollowerRead.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
+        // Evicted since it was counted. Out of range would restart the follower here, without producer states; its next
+        // fetch is counted anew.
+        return new FollowerRead.Refused(
+                tier.holds(entry.fetchOffset()) ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_OUT_OF_RANGE,
+                log.startOffset());
     }
 
     /** Whole batches below the view's end for the request's isolation (I15), for a consumer that passed the epoch checks. */

@@ -9,8 +9,11 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.partition.Partition;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.OffsetQuery;
+import io.tidemark.sim.ClusterLevers;
+import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimStore;
 import io.tidemark.sim.check.BatchMark;
@@ -193,6 +196,47 @@ final class TierFailuresTest {
 
         // 31 batches are the fewest that reach the limit, and a part has at most three.
         assertThat(rig.head().startOffset()).isBetween(27L, 29L);
+    }
+
+    // R5; KAFKA-15479 again: a segment has one large record that is tiered, and three small ones that are not.
+    // Fails if: a new leader estimates the bytes above the tier end
+    @Test
+    void shouldCountThePartlyTieredSegmentOfANewLeaderOnce() {
+        TierRig rig = new TierRig("retention.bytes=1930", "segment.ms=60000");
+        rig.write(14);
+        rig.write("x".repeat(700));
+        rig.awaitTiered(15);
+        var unused = rig.store.fail(SimStore.Outage.DOWN, OptionalInt.of(1));
+        rig.write(3);
+
+        rig.cluster.transferLeader(2);
+        rig.awaitTiered(18);
+        rig.cluster.run(WHILE);
+
+        assertThat(rig.head().sizeBytes() - rig.head().extents().get(0).sizeBytes())
+                .as("without the first part")
+                .isLessThan(1_930);
+        assertThat(rig.head().startOffset()).isZero();
+    }
+
+    // R7; KAFKA-16073 for a follower: its offset is evicted while its session has it, and it must not restart at the
+    // local start.
+    // Fails if: a follower's read of an evicted offset is out of range
+    @Test
+    void shouldSendAFollowerThatEvictionOvertakesToTheTier() {
+        TierRig rig = new TierRig();
+        rig.write(2);
+        rig.cluster.run(WHILE);
+        Runnable release = new ClusterLevers(rig.cluster).hold(MessageKind.FETCH, 3, 1);
+        rig.cluster.run(Duration.ofMillis(250));
+        rig.write(20);
+        rig.await("the leader has evicted", () -> rig.leader().log().startOffset() > 2);
+
+        release.run();
+        Partition follower = rig.cluster.partitionOf(3).orElseThrow();
+        rig.await("the follower restarts", () -> follower.log().end().offset() > 2);
+
+        assertThat(follower.log().end().lastEpoch()).isZero();
     }
 
     // R6; KAFKA-16780: the aborts of a read were sought in all later segments.

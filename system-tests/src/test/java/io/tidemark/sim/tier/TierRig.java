@@ -88,14 +88,16 @@ final class TierRig {
 
     /** Writes records 10 ms apart, each after the one before is committed. */
     void write(int count) {
-        for (String value : values(written, written + count)) {
-            await("a leader", () -> cluster.leader().isPresent());
-            long end = leader().log().end().offset();
-            cluster.produce(cluster.leader().orElseThrow(), value);
-            await(value + " is committed", () -> leader().view().highWatermark() > end);
-            cluster.run(Duration.ofMillis(10));
-        }
+        values(written, written + count).forEach(this::write);
         written += count;
+    }
+
+    void write(String value) {
+        await("a leader", () -> cluster.leader().isPresent());
+        long end = leader().log().end().offset();
+        cluster.produce(cluster.leader().orElseThrow(), value);
+        await(value + " is committed", () -> leader().view().highWatermark() > end);
+        cluster.run(Duration.ofMillis(10));
     }
 
     /** Until the leader has confirmed a manifest that ends there. */

@@ -56,7 +56,11 @@ final class Committer {
      * @param endPosition in the leader's log; -1 if it is not known
      * @param firstLiveNumber as in {@link Garbage}
      */
-    record Commit(Manifest manifest, RestartPoint end, long endPosition, long firstLiveNumber) {}
+    record Commit(Manifest manifest, RestartPoint end, long endPosition, long firstLiveNumber) {
+        Commit at(long position) {
+            return new Commit(manifest, end, position, firstLiveNumber);
+        }
+    }
 
     /** @param beforePut sees each commit before it is confirmed */
     Committer(

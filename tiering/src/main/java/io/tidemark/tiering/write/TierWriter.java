@@ -25,6 +25,7 @@ import io.tidemark.tiering.read.ManifestSource;
 import io.tidemark.tiering.store.StoreException;
 import io.tidemark.tiering.write.Committer.Commit;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -236,8 +237,9 @@ public final class TierWriter implements ManifestSource {
     }
 
     private CompletableFuture<Void> continueLog(Commit first) {
+        Log log = partition.log();
         return writers.write(
-                        partition.log(),
+                        log,
                         () -> partition
                                 .tierEvents()
                                 .onOpened(
@@ -245,8 +247,12 @@ public final class TierWriter implements ManifestSource {
                                         rangeOf(first.manifest()),
                                         first.end(),
                                         nowNs(),
-                                        environment.clock().wallMs()))
-                .thenAccept(result -> result.ifPresent(opened -> onOpened(first, opened)));
+                                        environment.clock().wallMs())
+                                // Retention must not go by an estimate of the tail, which would count tiered bytes
+                                // twice (KAFKA-15479).
+                                .map(opened -> Map.entry(
+                                        first.at(log.positionOf(first.end().offset())), opened)))
+                .thenAccept(result -> result.ifPresent(found -> onOpened(found.getKey(), found.getValue())));
     }
 
     private void onOpened(Commit first, TierEvents.Opened opened) {
