@@ -2,7 +2,9 @@ package io.tidemark.cli.config;
 
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.core.config.TieringKeys;
 import io.tidemark.model.ConfigEntry;
 import java.util.Collection;
 import java.util.List;
@@ -47,15 +49,27 @@ public final class ConfigConfirmation {
         boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(ConfigConfirmation::canDelete);
         String effect = "The overrides of " + label + " will be " + after + "."
                 + (deletes ? " Records outside the new retention or cleanup policy will be deleted." : "");
+        String losses = "";
         if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equalsIgnoreCase("true")
                 || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
-            confirmation.require(
-                    name.isEmpty() ? label : name,
-                    effect + " An out-of-sync replica may then become leader, losing acknowledged records.",
-                    refusal);
+            losses += " An out-of-sync replica may then become leader, losing acknowledged records.";
+        }
+        if ((set.containsKey(TieringKeys.ENABLE) || unset.contains(TieringKeys.ENABLE)) && disablesTiering(after)) {
+            losses += " Its records in the bucket will be deleted, and only those on the brokers' disks remain.";
+        }
+        if (!losses.isEmpty()) {
+            confirmation.require(name.isEmpty() ? label : name, effect + losses, refusal);
         } else if (deletes) {
             confirmation.require(effect, refusal);
         }
+    }
+
+    private boolean disablesTiering(Map<String, String> after) {
+        return kind == ConfigTarget.Kind.topic
+                && !after.getOrDefault(TieringKeys.ENABLE, "").strip().equalsIgnoreCase("true")
+                && new TopicLookup(cluster, "cannot change topic " + name)
+                        .find(admin, name)
+                        .isTiered();
     }
 
     /** Whether the value beneath the one in force allows them. */

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tidemark tier}, and tiered topics in the other commands, on a directory store. */
 final class TierCommandsIT extends CommandsIT {
@@ -112,6 +113,30 @@ final class TierCommandsIT extends CommandsIT {
         assertThat(awaitStatus("moved", "tierEndOffset", 3).get("localBytes").getAsLong())
                 .isPositive();
         assertThat(ok("reassign plan move moved/0=3 --disk-limit 100 -o json")).contains("\"totalBytes\":0");
+    }
+
+    @Test
+    void shouldAskBeforeAChangeOfSettingsDeletesTheTier(@TempDir Path directory) throws IOException {
+        String consent = " -c remote.log.delete.on.disable=true";
+        ok("topic create asked --replica-assignment 1" + consent + TIERED);
+        Path file = Files.writeString(
+                directory.resolve("topics.yaml"),
+                "topics: [{name: asked, partitions: 1, configs: {remote.log.delete.on.disable: true}}]");
+
+        for (String command : List.of(
+                "topic alter asked -c remote.storage.enable=false",
+                "topic alter asked --unset remote.storage.enable",
+                "config set topic asked remote.storage.enable=false",
+                "config unset topic asked remote.storage.enable",
+                "topic apply -f " + file)) {
+            assertThat(run(command).code()).as(command).isEqualTo(ExitCode.REFUSED);
+        }
+
+        assertThat(ok("topic alter asked -c remote.storage.enable=true")).contains("remote.storage.enable=true");
+        assertThat(ok("topic alter asked -c remote.storage.enable=false --yes"))
+                .contains("remote.storage.enable=false");
+        ok("topic create plain --replica-assignment 1");
+        assertThat(ok("topic alter plain -c remote.storage.enable=false")).contains("remote.storage.enable=false");
     }
 
     @Test
