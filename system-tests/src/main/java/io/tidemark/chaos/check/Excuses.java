@@ -3,6 +3,7 @@ package io.tidemark.chaos.check;
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.OtherClientsPlan;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.model.TopicNames;
@@ -24,6 +25,8 @@ record Excuses(List<FaultSpan> faults) {
                             WorkloadPlan.KEYED,
                             TxnPlan.EVENTS,
                             TxnPlan.KEYED,
+                            TierPlan.TRIMMED.topic(),
+                            "scratch-\\d",
                             TopicNames.OFFSETS,
                             TopicNames.TRANSACTIONS))
             .collect(Collectors.joining("|", "(", ")-\\d+")));

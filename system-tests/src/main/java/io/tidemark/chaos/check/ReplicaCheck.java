@@ -24,13 +24,14 @@ import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the files that the stopped brokers left. The last samples say who is in sync and up to which high
- * watermark; the workload's logs all start at offset 0. One partition is in memory at a time.
+ * watermark; the workload's logs all start at offset 0, on disk or in the tier. One partition is in memory at a time.
  */
 final class ReplicaCheck {
     private static final int MAX_DEPTH = 5;
@@ -47,16 +48,20 @@ final class ReplicaCheck {
         this.folder = folder;
     }
 
-    static Result compare(RunFolder folder, List<TopicPartition> partitions, ClusterView view) {
+    static Result compare(
+            RunFolder folder,
+            List<TopicPartition> partitions,
+            ClusterView view,
+            Map<TopicPartition, ReplicaComparison.Replica> tiers) {
         ReplicaCheck check = new ReplicaCheck(folder);
         for (int key = 0; key < partitions.size(); key++) {
-            check.compare(key, partitions.get(key), view);
+            check.compare(key, partitions.get(key), view, Optional.ofNullable(tiers.get(partitions.get(key))));
         }
         return new Result(
                 List.of(
                         Finding.of(
                                 "replicas-differ",
-                                "in-sync replicas hold different committed records",
+                                "in-sync replicas, or their tier, hold different committed records",
                                 check.differences),
                         Finding.of(
                                 "replica-damaged",
@@ -65,7 +70,8 @@ final class ReplicaCheck {
                 check.batches);
     }
 
-    private void compare(int key, TopicPartition partition, ClusterView view) {
+    private void compare(
+            int key, TopicPartition partition, ClusterView view, Optional<ReplicaComparison.Replica> tier) {
         Cleanup cleanup = partition.topic().equals(WorkloadPlan.KEYED) ? Cleanup.COMPACT : Cleanup.DELETE;
         List<ReplicaComparison.Replica> replicas = new ArrayList<>();
         for (int broker : view.state(key).map(Sample.Partition::isr).orElse(List.of())) {
@@ -74,22 +80,40 @@ final class ReplicaCheck {
                     .orElse(0L);
             int known = damages.size();
             List<BatchMark> marks = read(broker, partition, cleanup);
+            long start = Math.min(
+                    marks.isEmpty() ? highWatermark : marks.get(0).baseOffset(),
+                    tier.map(ReplicaComparison.Replica::highWatermark).orElse(0L));
             // Replicas that all lack the same records would compare as equal. A bad batch is not told again as a gap.
             if (damages.size() == known) {
-                firstGap(marks, highWatermark)
+                firstGap(marks, start, highWatermark)
                         .ifPresent(gap -> damages.add(
                                 Example.of(Example.NO_TIME, partition + " on broker " + broker + " " + gap)));
             }
-            replicas.add(new ReplicaComparison.Replica(broker, 0, highWatermark, marks));
+            replicas.add(new ReplicaComparison.Replica(broker, start, highWatermark, marks));
         }
         ReplicaComparison.of(cleanup)
                 .difference(replicas)
+                .or(() -> tier.flatMap(stored -> differenceFromTier(stored, replicas)))
                 .ifPresent(text -> differences.add(Example.of(Example.NO_TIME, partition + ": " + text)));
     }
 
+    /** One replica at a time, since each has another local start. */
+    private static Optional<String> differenceFromTier(
+            ReplicaComparison.Replica tier, List<ReplicaComparison.Replica> replicas) {
+        return replicas.stream()
+                .map(replica -> replica.highWatermark() > tier.highWatermark()
+                        ? Optional.of("the tier ends at " + tier.highWatermark() + ", below the high watermark "
+                                + replica.highWatermark())
+                        : ReplicaComparison.of(Cleanup.DELETE)
+                                .difference(List.of(tier, replica))
+                                .map(text -> text + " (broker " + tier.brokerId() + " is the tier)"))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
     /** In a compacted log too: the cleaner leaves a placeholder for what it removes (decision 0007). */
-    private static Optional<String> firstGap(List<BatchMark> marks, long highWatermark) {
-        long end = 0;
+    private static Optional<String> firstGap(List<BatchMark> marks, long start, long highWatermark) {
+        long end = start;
         for (BatchMark mark : marks) {
             if (end < highWatermark && mark.baseOffset() != end) {
                 return Optional.of(

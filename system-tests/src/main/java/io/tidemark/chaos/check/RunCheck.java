@@ -18,14 +18,18 @@ import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.Throttled;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.history.Action;
 import io.tidemark.history.ReadRecords;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.sim.check.ReplicaComparison;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -78,11 +82,12 @@ public final class RunCheck {
         history.notes(Recording.LEFT_OUT)
                 .forEach(note ->
                         shortfalls.add("a scripted fault was not injected: " + ((Action.Note) note.action()).value()));
+        Map<String, Long> tiering = new LinkedHashMap<>(TierPlan.isOn(run.settings()) ? checkTier() : Map.of());
         long comparedBatches = 0;
         long recoveryMs = Outage.NEVER;
         if (history.isFinished() && history.healedNanos().isPresent()) {
             checkRecording(history.healedNanos().getAsLong());
-            comparedBatches = checkReplicas();
+            comparedBatches = checkReplicas(checkBucket(tiering));
             recoveryMs = checkRecovery(history.healedNanos().getAsLong());
         } else {
             shortfalls.add("the run ended before its final heal and read");
@@ -106,20 +111,37 @@ public final class RunCheck {
         List<ClientVerdict> otherClients = run.workload().otherClients() ? checkOtherClients() : List.of();
         Map<String, Long> racks = Racks.of(run).count() > 0 ? checkRacks() : Map.of();
         Map<String, Long> quotas = run.settings().containsKey(Throttled.SETTING) ? checkQuotas() : Map.of();
-        findings.removeIf(finding -> finding.illegal() + finding.allowed() == 0);
-        findings.sort(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
-                .thenComparing(Finding::kind));
         return new RunVerdict(
                 outcome(),
                 shortfalls,
                 totals,
-                findings,
+                gravestFirst(),
                 availability.outages(faults),
                 groups,
                 transactions,
                 otherClients,
                 racks,
-                quotas);
+                quotas,
+                tiering);
+    }
+
+    private Map<String, Long> checkTier() {
+        TierCheck.Result result =
+                TierCheck.check(folder.tierEvents(), history, run.workload().partitions(), faults);
+        findings.addAll(result.findings());
+        shortfalls.addAll(result.shortfalls());
+        return result.counts();
+    }
+
+    /** Adds to the counts, and answers the batches of each tiered partition. */
+    private Map<TopicPartition, ReplicaComparison.Replica> checkBucket(Map<String, Long> counts) {
+        if (!TierPlan.isOn(run.settings())) {
+            return Map.of();
+        }
+        BucketCheck bucket = new BucketCheck(folder.bucket(), TierPlan.partitions(run));
+        findings.addAll(bucket.findings());
+        counts.putAll(bucket.counts());
+        return bucket.tiers();
     }
 
     private Map<String, Long> checkQuotas() {
@@ -178,6 +200,14 @@ public final class RunCheck {
         return totals;
     }
 
+    private List<Finding> gravestFirst() {
+        return findings.stream()
+                .filter(finding -> finding.illegal() + finding.allowed() > 0)
+                .sorted(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
+                        .thenComparing(Finding::kind))
+                .toList();
+    }
+
     private Outcome outcome() {
         if (findings.stream().anyMatch(finding -> finding.illegal() > 0)) {
             return Outcome.FAILED;
@@ -227,7 +257,7 @@ public final class RunCheck {
     }
 
     /** Answers the number of batches compared. */
-    private long checkReplicas() {
+    private long checkReplicas(Map<TopicPartition, ReplicaComparison.Replica> tiers) {
         if (!brokersWith(folder::data).equals(brokers)) {
             return 0;
         }
@@ -235,7 +265,7 @@ public final class RunCheck {
         if (!view.isLevelSince(0)) {
             shortfalls.add("some replicas lagged at the end and were only partly compared");
         }
-        ReplicaCheck.Result result = ReplicaCheck.compare(folder, run.workload().partitions(), view);
+        ReplicaCheck.Result result = ReplicaCheck.compare(folder, run.workload().partitions(), view, tiers);
         findings.addAll(result.findings());
         return result.batches();
     }

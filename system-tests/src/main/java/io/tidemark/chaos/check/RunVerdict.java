@@ -19,6 +19,7 @@ import java.util.Objects;
  * @param otherClients none in a run without them
  * @param racks where consumers got their bytes; none in a run without racks
  * @param quotas how long clients were throttled; none in a run without quotas
+ * @param tiering how much the tier was used; none in a run without it
  */
 public record RunVerdict(
         Outcome outcome,
@@ -30,7 +31,8 @@ public record RunVerdict(
         Map<String, Long> transactions,
         List<ClientVerdict> otherClients,
         Map<String, Long> racks,
-        Map<String, Long> quotas) {
+        Map<String, Long> quotas,
+        Map<String, Long> tiering) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
@@ -42,6 +44,7 @@ public record RunVerdict(
         otherClients = List.copyOf(Objects.requireNonNullElse(otherClients, List.of()));
         racks = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(racks, Map.of())));
         quotas = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(quotas, Map.of())));
+        tiering = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(tiering, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -100,6 +103,9 @@ public record RunVerdict(
         }
         if (!quotas.isEmpty()) {
             lines.add("  " + new GroupTotals("quotas", quotas).summary());
+        }
+        if (!tiering.isEmpty()) {
+            lines.add("  " + new GroupTotals("tiering", tiering).summary());
         }
         otherClients.forEach(client -> lines.add("  " + client.summary()));
         for (Finding finding : findings) {

@@ -2,6 +2,7 @@ package io.tidemark.chaos.cli;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.schedule.Scenario;
@@ -85,6 +86,11 @@ final class RunOptions {
     @Option(names = "--quotas", description = "Set and change byte quotas that throttle the clients.")
     private boolean quotas;
 
+    @Option(
+            names = "--tiering",
+            description = "Tier the topics to S3Proxy, add its faults, and read from the beginning.")
+    private boolean tiering;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -106,15 +112,18 @@ final class RunOptions {
         require(!transactions || scenario.isMix(), "--transactions needs a random mix, not " + scenario);
         require(!otherClients || scenario.isMix(), "--other-clients needs a random mix, not " + scenario);
         require(!quotas || scenario.isMix(), "--quotas needs a random mix, not " + scenario);
+        require(!tiering || scenario.isMix(), "--tiering needs a random mix, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
-        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks);
+        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks)
+                .withDefaults(tiering ? TierPlan.BROKER_CONFIGS : Map.of());
         Schedule schedule = scenario.schedule(
                         seed, duration == null ? DEFAULT_DURATION : parse(duration), chosenNemeses(), rate, cluster)
                 .withClient(client);
         schedule = transactions ? schedule.withTransactions() : schedule;
         schedule = otherClients ? schedule.withOtherClients() : schedule;
         schedule = quotas ? schedule.withQuotas() : schedule;
+        schedule = tiering && nemeses.isEmpty() ? schedule.withStoreFaults() : schedule;
         return groups ? schedule.withGroups() : schedule;
     }
 

@@ -52,7 +52,7 @@ public final class Cluster implements AutoCloseable {
         this.testbed = testbed;
         this.deployment =
                 new Deployment(home, plan, testbed, recording.info().workload().usesKafka());
-        for (Host host : plan.servers()) {
+        for (Host host : plan.processes()) {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }
         for (Host broker : brokers()) {
@@ -73,9 +73,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all processes and waits for the cluster to form; throws {@link IllegalStateException} if it does not. */
     public void start() {
-        plan.servers().forEach(host -> server(host).release());
+        plan.processes().forEach(host -> server(host).release());
         BooleanSupplier formed = () -> {
-            plan.servers().forEach(this::requireRunning);
+            plan.processes().forEach(this::requireRunning);
             return isHealthy();
         };
         if (!await(formed, START_PATIENCE)) {
@@ -99,7 +99,7 @@ public final class Cluster implements AutoCloseable {
         return plan.hosts(Host.Role.BROKER);
     }
 
-    /** The processes of a broker's or ZooKeeper server's host. */
+    /** The processes of a host other than the clients'. */
     public Server server(Host host) {
         return Objects.requireNonNull(servers.get(host));
     }
@@ -194,7 +194,7 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         watchdog.shutdown();
-        kill(plan.servers());
+        kill(plan.processes());
         admins.values().forEach(Admin::close);
     }
 

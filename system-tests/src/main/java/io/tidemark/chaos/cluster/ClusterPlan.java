@@ -1,6 +1,7 @@
 package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.TierPlan;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,9 @@ public record ClusterPlan(
             + " -Dio.grpc.netty.shaded.io.netty.leakDetection.targetRecords=0"
             + " -Dio.grpc.netty.shaded.io.netty.leakDetection.trackClose=false";
 
-    private static final Pattern OWN_SETTING = Pattern.compile(
-            "broker.id|log.dirs|.*listeners|security.protocol|zookeeper.connect|peer.endpoints.override");
+    private static final Pattern OWN_SETTING =
+            Pattern.compile("broker.id|log.dirs|.*listeners|security.protocol|zookeeper.connect|peer.endpoints.override"
+                    + "|remote.store.url|remote.s3..*");
 
     /** Anything else could become, or swallow, another line of a properties file. */
     private static final Pattern ONE_SETTING = Pattern.compile("[\\w.-]+=[^\\\\\\r\\n]*");
@@ -97,6 +99,9 @@ public record ClusterPlan(
         if (role == Host.Role.CLIENT) {
             return List.of(Host.CLIENTS);
         }
+        if (role == Host.Role.STORE) {
+            return hasStore() ? List.of(Host.STORE) : List.of();
+        }
         int count = role == Host.Role.BROKER ? brokers : zookeepers;
         return IntStream.rangeClosed(1, count)
                 .mapToObj(id -> new Host(role, id))
@@ -107,6 +112,17 @@ public record ClusterPlan(
     public List<Host> servers() {
         return Stream.concat(hosts(Host.Role.ZOOKEEPER).stream(), hosts(Host.Role.BROKER).stream())
                 .toList();
+    }
+
+    /** The store's host, if there is one, then the servers'. */
+    public List<Host> processes() {
+        return Stream.concat(hosts(Host.Role.STORE).stream(), servers().stream())
+                .toList();
+    }
+
+    /** Whether the brokers' settings turn tiered storage on. */
+    public boolean hasStore() {
+        return TierPlan.isOn(brokerConfigs);
     }
 
     /** The same with further settings of the brokers, where it has none of its own. */

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.broker.ChaosBroker;
+import io.tidemark.chaos.machine.HarnessClasses;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Racks;
@@ -10,7 +11,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class Deployment {
         this.plan = plan;
         this.testbed = testbed;
         Network network = testbed.network();
-        for (Host host : plan.servers()) {
+        for (Host host : plan.processes()) {
             listeners.put(
                     host,
                     new Listeners(
@@ -72,9 +72,28 @@ final class Deployment {
     /** Writes a host's configuration, and returns what starts its process. */
     ProcessBuilder install(Host host) {
         Path root = testbed.folder().root();
-        Path config = root.resolve("conf").resolve(host + ".properties");
         List<String> command = new ArrayList<>(testbed.network().commandPrefix(host));
-        command.addAll(java(host, root.resolve("logs")));
+        command.addAll(java(root.resolve("logs")));
+        command.addAll(host.equals(Host.STORE) ? storeArguments() : serverArguments(host, root));
+        return new ProcessBuilder(command)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        testbed.folder().output(host).toFile()));
+    }
+
+    private List<String> storeArguments() {
+        Listeners own = listeners(Host.STORE);
+        testbed.store().create();
+        List<String> arguments = new ArrayList<>(List.of(ClusterPlan.SMALL_JVM.split(" ")));
+        arguments.addAll(testbed.store()
+                .gatedArguments(endpoint(own.client()), own.peer().getPort()));
+        return arguments;
+    }
+
+    private List<String> serverArguments(Host host, Path root) {
+        Path config = root.resolve("conf").resolve(host + ".properties");
+        List<String> command = new ArrayList<>(serverOptions(host, root.resolve("logs")));
         serverArchive()
                 .ifPresent(archive -> command.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off")));
         if (host.role() == Host.Role.BROKER) {
@@ -91,11 +110,7 @@ final class Deployment {
             command.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
         }
         command.add(config.toString());
-        return new ProcessBuilder(command)
-                .directory(root.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        testbed.folder().output(host).toFile()));
+        return command;
     }
 
     /** The distribution's newest class-data archive. A JVM ignores one that does not fit. */
@@ -104,7 +119,7 @@ final class Deployment {
         return Stream.ofNullable(found).flatMap(Stream::of).max(Comparator.comparing(File::lastModified));
     }
 
-    private List<String> java(Host host, Path logs) {
+    private static List<String> java(Path logs) {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 // A killed JVM would leave its performance data in /tmp, and the native libraries that it unpacked.
@@ -113,14 +128,18 @@ final class Deployment {
                 // Not ExitOnOutOfMemoryError, whose status 3 would pass for a storage failure.
                 "-XX:+CrashOnOutOfMemoryError",
                 "-XX:-CreateCoredumpOnCrash",
-                "-Dfile.encoding=UTF-8",
+                "-Dfile.encoding=UTF-8");
+    }
+
+    private List<String> serverOptions(Host host, Path logs) {
+        return List.of(
                 "-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider",
                 "-Dslf4j.internal.verbosity=WARN",
                 "-Dlogback.configurationFile=" + home.resolve("conf/logback-server.xml"),
                 "-Dtidemark.log.dir=" + logs,
                 "-Dtidemark.log.name=" + host,
                 "-cp",
-                home.resolve("lib/*") + File.pathSeparator + harnessClasses());
+                home.resolve("lib/*") + File.pathSeparator + HarnessClasses.location());
     }
 
     private Map<String, String> brokerSettings(Host host) {
@@ -146,6 +165,10 @@ final class Deployment {
         if (kafka != null) {
             settings.put("kafka.listeners", "kafka://" + endpoint(kafka));
             settings.put("kafka.advertised.listeners", "kafka://" + advertised(host, ClientKind.KAFKA));
+        }
+        if (plan.hasStore()) {
+            settings.putAll(testbed.store()
+                    .brokerSettings(route(host, listeners(Host.STORE).client())));
         }
         settings.put("security.protocol", "plaintext");
         settings.put("peer.listeners", "peer://" + endpoint(own.peer()));
@@ -198,18 +221,6 @@ final class Deployment {
 
     private Endpoint route(Host from, InetSocketAddress listener) {
         return endpoint(testbed.network().route(from, listener));
-    }
-
-    private static Path harnessClasses() {
-        try {
-            return Path.of(ChaosBroker.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException("cannot locate the harness's classes", e);
-        }
     }
 
     private static List<String> lines(Map<String, String> settings) {

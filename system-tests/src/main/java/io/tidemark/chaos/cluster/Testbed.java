@@ -2,10 +2,12 @@ package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.disk.Disks;
 import io.tidemark.chaos.machine.UndoJournal;
+import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.network.NamespaceNetwork;
 import io.tidemark.chaos.network.Network;
 import io.tidemark.chaos.network.ProxyNetwork;
+import io.tidemark.chaos.store.StoreFiles;
 
 /** What a cluster stands on. Closing it undoes all that was done to the machine. */
 public record Testbed(RunFolder folder, UndoJournal journal, Network network, Disks disks) implements AutoCloseable {
@@ -24,6 +26,11 @@ public record Testbed(RunFolder folder, UndoJournal journal, Network network, Di
             journal.close();
             throw e;
         }
+    }
+
+    /** The files of the object store, if the cluster has one. */
+    public StoreFiles store() {
+        return new StoreFiles(folder.data(Host.STORE));
     }
 
     @Override

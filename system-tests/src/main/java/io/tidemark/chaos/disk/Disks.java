@@ -192,7 +192,7 @@ public final class Disks implements AutoCloseable {
         return segments.isEmpty() ? Optional.empty() : Optional.of(pick(segments, random));
     }
 
-    /** Only of a partition with records: no check would know a scratch topic's name. */
+    /** Only of a partition with records. */
     private Optional<Path> anyFile(Host host, RandomGenerator random) {
         return anySegment(host, random).map(segment -> {
             List<Path> others = unchecked(() -> files(Objects.requireNonNull(segment.getParent()))).stream()

@@ -12,11 +12,15 @@ public record Host(Role role, int id) {
     /** Where the workload's producers and consumers run: the process of the harness. */
     public static final Host CLIENTS = new Host(Role.CLIENT, 0);
 
+    /** The object store of a run with tiered storage. */
+    public static final Host STORE = new Host(Role.STORE, 1);
+
     /** What runs on a host. */
     public enum Role {
         BROKER,
         ZOOKEEPER,
-        CLIENT
+        CLIENT,
+        STORE
     }
 
     /** The name in schedules, file names and reports, such as {@code broker-2}. */

@@ -166,6 +166,11 @@ public final class Recording implements AutoCloseable {
         append(RunFolder.OTHER_CLIENTS, event);
     }
 
+    /** Records what was seen of tiered storage. */
+    public void tiered(TierEvent event) {
+        append(RunFolder.TIER, event);
+    }
+
     /** Fails the run because a scenario did not see what it expects. */
     public void expectationFailed(String what) {
         history.note(EXPECTATION_FAILED, List.of(what));

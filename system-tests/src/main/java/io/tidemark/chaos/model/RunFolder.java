@@ -37,6 +37,7 @@ public record RunFolder(Path root) {
     static final String SAMPLES = "samples.jsonl";
     static final String TRANSACTIONS = "transactions.jsonl";
     static final String OTHER_CLIENTS = "other-clients.jsonl";
+    static final String TIER = "tier.jsonl";
     private static final String GROUPS = "groups";
 
     /** The faults that were planned. */
@@ -119,6 +120,16 @@ public record RunFolder(Path root) {
         return Files.exists(root.resolve(OTHER_CLIENTS))
                 ? lines(OTHER_CLIENTS, ClientEvent.class, ClientEvent::timeNanos)
                 : List.of();
+    }
+
+    /** Reads the events of tiered storage, in the order of time. */
+    public List<TierEvent> tierEvents() {
+        return Files.exists(root.resolve(TIER)) ? lines(TIER, TierEvent.class, TierEvent::timeNanos) : List.of();
+    }
+
+    /** The directory whose files are the store's objects. */
+    public Path bucket() {
+        return data(Host.STORE).resolve(TierPlan.BUCKET);
     }
 
     /** The {@link Throttled} of a run with quotas. */

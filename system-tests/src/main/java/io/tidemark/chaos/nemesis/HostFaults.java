@@ -82,6 +82,10 @@ final class HostFaults {
         });
     }
 
+    static Optional<ActiveFault> losePower(Strike strike) {
+        return damage(strike, (disks, host) -> Optional.of(disks.losePower(host, strike.random())));
+    }
+
     /** Kills the brokers and alters their files; {@code damage} says what it did. */
     static Optional<ActiveFault> damage(Strike strike, BiFunction<Disks, Host, Optional<String>> damage) {
         strike.cluster().kill(strike.hosts());

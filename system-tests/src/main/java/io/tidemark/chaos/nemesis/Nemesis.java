@@ -56,7 +56,13 @@ public enum Nemesis {
     LEADER_TRANSFER(Family.OPERATION, "a follower is made leader"),
     ELECTION(Family.OPERATION, "preferred leaders are elected, and the controller resigns"),
     TOPIC_CHURN(Family.OPERATION, "a topic is created, and deleted when it is healed"),
-    CONFIG_CHANGE(Family.OPERATION, "a topic's min ISR, flush or roll setting changes, and changes back");
+    CONFIG_CHANGE(Family.OPERATION, "a topic's min ISR, flush or roll setting changes, and changes back"),
+    STORE_KILL(Family.STORE, "kill -9 of the object store; needs --tiering"),
+    STORE_PAUSE(Family.STORE, "SIGSTOP of the object store; needs --tiering"),
+    STORE_SLOW(Family.STORE, "slow links to the object store; needs --tiering"),
+    STORE_ERRORS(
+            Family.STORE, "the object store is failing, busy, full, or refuses credentials or bucket; needs --tiering"),
+    STORE_PARTITION(Family.PROCESS, "brokers are cut off from the object store only; needs --tiering");
 
     /** Nemeses that are aimed and mixed alike, in the order in which they strike within a random round. */
     public enum Family {
@@ -69,6 +75,7 @@ public enum Nemesis {
         /** Strikes any number of brokers. */
         PROCESS,
         ZOOKEEPER,
+        STORE,
         /** Destroys part of a copy. Records survive that only while the other copies are whole. */
         DATA_LOSS
     }
@@ -81,11 +88,11 @@ public enum Nemesis {
         this.description = description;
     }
 
-    /** All but those that are a special case of another, for scripts, and those that need libfaketime. */
+    /** All but those that are a special case of another, for scripts, and those that need libfaketime or a store. */
     public static List<Nemesis> general() {
         Set<Nemesis> special = EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL);
         return Stream.of(values())
-                .filter(each -> !special.contains(each) && !each.needsFakeTime())
+                .filter(each -> !special.contains(each) && !each.needsFakeTime() && !each.needsStore())
                 .toList();
     }
 
@@ -104,6 +111,11 @@ public enum Nemesis {
         return this == CLOCK_AT_START || this == CLOCK_STEP;
     }
 
+    /** Whether it is a fault of tiered storage. */
+    public boolean needsStore() {
+        return family == Family.STORE || this == STORE_PARTITION;
+    }
+
     /** How it is aimed and mixed. */
     public Family family() {
         return family;
@@ -116,7 +128,11 @@ public enum Nemesis {
 
     /** Among which hosts its target is chosen. */
     public Host.Role role() {
-        return family == Family.ZOOKEEPER ? Host.Role.ZOOKEEPER : Host.Role.BROKER;
+        return switch (family) {
+            case ZOOKEEPER -> Host.Role.ZOOKEEPER;
+            case STORE -> Host.Role.STORE;
+            default -> Host.Role.BROKER;
+        };
     }
 
     /** Which errors of the struck brokers it explains. */
@@ -132,8 +148,8 @@ public enum Nemesis {
     /** Puts the fault into effect; empty if it found nothing to strike. */
     public Optional<ActiveFault> strike(Strike strike) {
         return switch (this) {
-            case KILL, ZOOKEEPER_KILL -> HostFaults.kill(strike);
-            case PAUSE, ZOOKEEPER_PAUSE -> HostFaults.pause(strike);
+            case KILL, ZOOKEEPER_KILL, STORE_KILL -> HostFaults.kill(strike);
+            case PAUSE, ZOOKEEPER_PAUSE, STORE_PAUSE -> HostFaults.pause(strike);
             case RESTART -> HostFaults.stop(strike);
             case CLOCK_JUMP -> HostFaults.jumpClock(strike);
             case CLOCK_AT_START -> ClockFaults.atStart(strike);
@@ -146,7 +162,7 @@ public enum Nemesis {
             case PARTITION_ZOOKEEPER, SESSION_LOSS -> LinkFaults.isolate(strike, Host.Role.ZOOKEEPER);
             case PARTITION_CLIENTS -> LinkFaults.isolate(strike, Host.Role.CLIENT);
             case UNREACHABLE -> LinkFaults.isolate(strike, Host.Role.BROKER, Host.Role.CLIENT);
-            case SLOW_LINKS, ZOOKEEPER_SLOW -> LinkFaults.slow(strike);
+            case SLOW_LINKS, ZOOKEEPER_SLOW, STORE_SLOW -> LinkFaults.slow(strike);
             case LOSSY_LINKS -> LinkFaults.lossy(strike);
             case DISK_FULL -> HostFaults.failDisk(strike, DiskFault.FULL);
             case DISK_READ_ONLY -> HostFaults.failDisk(strike, DiskFault.READ_ONLY);
@@ -167,8 +183,7 @@ public enum Nemesis {
             case SEALED_CUT -> HostFaults.damage(strike, (disks, host) -> disks.cutSealed(host, strike.partition()));
             case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
             case WIPE -> HostFaults.wipe(strike);
-            case POWER_LOSS ->
-                HostFaults.damage(strike, (disks, host) -> Optional.of(disks.losePower(host, strike.random())));
+            case POWER_LOSS -> HostFaults.losePower(strike);
             case ZOOKEEPER_RESTORE -> RestoreFault.strike(strike);
             case CLIENT_CRASH -> ActiveFault.momentary(strike.workload().crashClient());
             case ROLLING_RESTART -> Operations.rollingRestart(strike);
@@ -177,6 +192,8 @@ public enum Nemesis {
             case ELECTION -> Operations.elect(strike);
             case TOPIC_CHURN -> Operations.createTopic(strike);
             case CONFIG_CHANGE -> Operations.changeConfig(strike);
+            case STORE_ERRORS -> StoreFaults.refuse(strike);
+            case STORE_PARTITION -> LinkFaults.isolate(strike, Host.Role.STORE);
         };
     }
 

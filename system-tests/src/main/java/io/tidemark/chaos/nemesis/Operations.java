@@ -1,17 +1,25 @@
 package io.tidemark.chaos.nemesis;
 
 import io.tidemark.chaos.cluster.Cluster;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.OtherClientsPlan;
+import io.tidemark.chaos.model.TierPlan;
+import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -62,14 +70,32 @@ final class Operations {
         Cluster cluster = strike.cluster();
         // Few names, so that they are used again.
         String name = "scratch-" + strike.random().nextInt(2);
-        Wire.TopicCreation topic = new Wire.TopicCreation(name, SCRATCH_PARTITIONS, SCRATCH_REPLICAS, new TreeMap<>());
+        boolean tiered = cluster.plan().hasStore();
+        Wire.TopicCreation topic = new Wire.TopicCreation(
+                name, SCRATCH_PARTITIONS, SCRATCH_REPLICAS, new TreeMap<>(tiered ? TierPlan.TOPIC_CONFIGS : Map.of()));
         boolean confirmed = cluster.operate(admin -> admin.createTopic(topic)).isPresent();
+        if (confirmed && tiered) {
+            giveRecords(cluster, name);
+        }
         return undoneBy(
                 strike,
                 "create " + name,
                 confirmed,
                 () -> cluster.operate(admin -> admin.deleteTopic(name)).isPresent()
                         || (cluster.isUp() && !cluster.view().topics().containsKey(name)));
+    }
+
+    /** So that the deletion has parts to purge, and uploads to race with. Nobody reads them, so their outcome does not matter. */
+    private static void giveRecords(Cluster cluster, String topic) {
+        Duration patience = Duration.ofSeconds(1);
+        ProducerConfig config = ProducerConfig.of(cluster.bootstrap(ClientKind.NATIVE))
+                .withTimes(new ProducerConfig.Times(Duration.ZERO, patience, patience, patience));
+        try (Producer producer = Tidemark.producer(config)) {
+            for (int partition = 0; partition < SCRATCH_PARTITIONS; partition++) {
+                var unused = producer.send(
+                        new ProducerRecord(topic, partition, null, null, ByteBuffer.allocate(1), List.of()));
+            }
+        }
     }
 
     static Optional<ActiveFault> changeConfig(Strike strike) {

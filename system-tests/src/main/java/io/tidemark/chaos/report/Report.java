@@ -136,6 +136,9 @@ public final class Report {
         if (!verdict.quotas().isEmpty()) {
             counts("Quotas", verdict.quotas());
         }
+        if (!verdict.tiering().isEmpty()) {
+            counts("Tiered storage", verdict.tiering());
+        }
         if (!verdict.otherClients().isEmpty()) {
             otherClients();
         }

@@ -12,7 +12,9 @@ import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.observe.Observer;
 import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.chaos.store.StoreFiles;
 import io.tidemark.chaos.workload.GroupWorkload;
+import io.tidemark.chaos.workload.TrimWorkload;
 import io.tidemark.chaos.workload.TxnWorkload;
 import io.tidemark.chaos.workload.Workload;
 import io.tidemark.client.Tidemark;
@@ -68,20 +70,28 @@ public final class ChaosRun {
         if (schedule.needsFakeTime()) {
             FakeTime.library();
         }
+        if (schedule.cluster().hasStore()) {
+            StoreFiles.jar();
+        }
         try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
                 Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
-                Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording)) {
+                Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording);
+                TierOperator tier = new TierOperator(home, cluster, recording)) {
             RunFolder.write(folder.schedule(), schedule);
             ChaosRun run = new ChaosRun(schedule, cluster, recording, progress);
-            run.setUp();
+            run.setUp(tier);
             run.torture(installed);
+            if (schedule.cluster().hasStore()) {
+                run.say("waiting for uploads and sweeps, and verifying the tier");
+                tier.finish();
+            }
             run.say("stopping the brokers");
             cluster.brokers().forEach(broker -> cluster.server(broker).stop());
             Expectations.unmet(schedule.scenario(), folder).forEach(recording::expectationFailed);
         }
     }
 
-    private void setUp() {
+    private void setUp(TierOperator tier) {
         say("starting the cluster for " + schedule.scenario() + ", seed " + schedule.seed());
         if (schedule.scenario() == Scenario.PLANTED_EARLY_ACK) {
             cluster.brokers()
@@ -92,8 +102,11 @@ public final class ChaosRun {
             cluster.preloadFakeTime();
         }
         cluster.start();
+        if (schedule.cluster().hasStore()) {
+            tier.start();
+        }
         try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT))) {
-            Workload.createTopics(admin, recording.info().workload());
+            Workload.createTopics(admin, recording.info());
             if (schedule.otherClients()) {
                 OtherClients.createTopics(admin);
             }
@@ -109,7 +122,8 @@ public final class ChaosRun {
                         new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap);
                 TxnWorkload transactions = new TxnWorkload(recording);
                 OtherClients others = new OtherClients(recording);
-                QuotaOperator quotas = new QuotaOperator(cluster, recording)) {
+                QuotaOperator quotas = new QuotaOperator(cluster, recording);
+                TrimWorkload trims = new TrimWorkload(recording, cluster.bootstrap(ClientKind.NATIVE))) {
             if (schedule.otherClients()) {
                 say("starting the other clients");
                 others.start(installed, cluster.testbed().journal(), cluster.bootstrap(ClientKind.KAFKA));
@@ -121,6 +135,7 @@ public final class ChaosRun {
             if (schedule.quotas()) {
                 quotas.start();
             }
+            trims.start();
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             groups.calmDown();
             recording.healed();
@@ -134,19 +149,22 @@ public final class ChaosRun {
                 quotas.finish();
             }
             say("reading every partition from its beginning");
-            workload.drain(() -> {
-                if (schedule.groups()) {
-                    observer.awaitLevel();
-                    groups.drain();
-                }
-                if (schedule.transactions()) {
-                    transactions.drain();
-                }
-                if (schedule.otherClients()) {
-                    others.drain();
-                }
-            });
+            trims.drain();
+            workload.drain(() -> drain(observer, groups, transactions, others));
             observer.awaitLevel();
+        }
+    }
+
+    private void drain(Observer observer, GroupWorkload groups, TxnWorkload transactions, OtherClients others) {
+        if (schedule.groups()) {
+            observer.awaitLevel();
+            groups.drain();
+        }
+        if (schedule.transactions()) {
+            transactions.drain();
+        }
+        if (schedule.otherClients()) {
+            others.drain();
         }
     }
 

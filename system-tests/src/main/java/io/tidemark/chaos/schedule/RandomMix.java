@@ -59,6 +59,30 @@ final class RandomMix {
         return aimed;
     }
 
+    /**
+     * The same rounds, of which every second one with faults also has one of the store, each kind in turn. It strikes last and so is
+     * healed first, since a move cannot end without the store. The faults that restart all brokers stay alone.
+     */
+    static List<Round> addStoreFaults(List<Round> rounds, long seed) {
+        Random random = new Random(seed);
+        List<Nemesis> kinds = new ArrayList<>(
+                Stream.of(Nemesis.values()).filter(Nemesis::needsStore).toList());
+        Collections.shuffle(kinds, random);
+        List<Round> all = new ArrayList<>();
+        int candidates = 0;
+        for (Round round : rounds) {
+            List<Fault> faults = new ArrayList<>(round.faults());
+            if (!faults.isEmpty() && mix(faults.get(0).nemesis(), Nemesis.STORE_KILL) && candidates++ % 2 == 0) {
+                Nemesis kind = kinds.get(candidates / 2 % kinds.size());
+                List<Target> targets = targets(kind);
+                Fault last = faults.get(faults.size() - 1);
+                faults.add(new Fault(kind, targets.get(random.nextInt(targets.size())), last.fromMs(), last.untilMs()));
+            }
+            all.add(new Round(round.atMs(), round.fromHealth(), round.seed(), faults, round.waits()));
+        }
+        return all;
+    }
+
     private List<Round> rounds(long durationMs) {
         List<Round> rounds = new ArrayList<>();
         int quiet = 0;
@@ -158,6 +182,7 @@ final class RandomMix {
                         Target.LEADERS,
                         Target.CONTROLLER);
             case BROKER, FAILING_DISK, DATA_LOSS -> List.of(Target.LEADER, Target.FOLLOWER, Target.CONTROLLER);
+            case STORE -> List.of(Target.ONE);
             case ZOOKEEPER -> List.of(Target.ONE, Target.MAJORITY, Target.ALL);
             case CLUSTER, OPERATION ->
                 switch (nemesis) {

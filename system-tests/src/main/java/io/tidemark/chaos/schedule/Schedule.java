@@ -8,11 +8,13 @@ import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.Throttled;
 import io.tidemark.chaos.model.WorkloadPlan;
+import io.tidemark.chaos.nemesis.Nemesis;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All that is needed to make a run again: {@code schedule.json}.
@@ -44,6 +46,9 @@ public record Schedule(
         if (scenario == Scenario.BAD_DISK_NEW_FOLLOWER && cluster.disks() == ClusterPlan.DiskKind.MOUNTED) {
             throw new IllegalArgumentException(scenario
                     + " needs --disks injected: truncating a log succeeds on a file system that is really full");
+        }
+        if (!cluster.hasStore() && nemeses(rounds).anyMatch(Nemesis::needsStore)) {
+            throw new IllegalArgumentException("faults of the store need --tiering");
         }
         rounds = List.copyOf(rounds);
         client = Objects.requireNonNullElse(client, ClientKind.NATIVE);
@@ -132,11 +137,29 @@ public record Schedule(
                 true);
     }
 
+    /** The same with faults of the store beside the others. */
+    public Schedule withStoreFaults() {
+        return new Schedule(
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster,
+                RandomMix.addStoreFaults(rounds, seed),
+                client,
+                groups,
+                transactions,
+                otherClients,
+                quotas);
+    }
+
     /** Whether the brokers must run under libfaketime for one of its faults. */
     public boolean needsFakeTime() {
-        return rounds.stream()
-                .flatMap(round -> round.faults().stream())
-                .anyMatch(fault -> fault.nemesis().needsFakeTime());
+        return nemeses(rounds).anyMatch(Nemesis::needsFakeTime);
+    }
+
+    private static Stream<Nemesis> nemeses(List<Round> rounds) {
+        return rounds.stream().flatMap(round -> round.faults().stream()).map(Fault::nemesis);
     }
 
     /** What the checks and the report need to know of it. */

@@ -1,8 +1,10 @@
 package io.tidemark.chaos.store;
 
 import io.tidemark.chaos.machine.Shell;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.core.config.RemoteConfig;
 import io.tidemark.core.runtime.SystemScheduler;
+import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.SystemClock;
 import io.tidemark.tiering.store.S3Store;
 import io.tidemark.tiering.store.StoreThreads;
@@ -11,29 +13,27 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** S3Proxy as a process of its own on loopback, with one bucket in a directory. {@code TIDEMARK_S3PROXY} names its jar. For one thread. */
 public final class S3Proxy implements AutoCloseable {
-    public static final String BUCKET = "tidemark";
+    public static final String BUCKET = TierPlan.BUCKET;
 
-    private static final String JAR_VARIABLE = "TIDEMARK_S3PROXY";
-    private static final String KEY_ID = "test-key-id";
-    private static final String SECRET = "test-secret-key";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final int PROBE_INTERVAL_MS = 100;
     private static final int PROBE_TIMEOUT_MS = 5_000;
 
-    private final Path directory;
-    private final URI endpoint;
+    private final StoreFiles files;
+    private final Endpoint listener;
+    private final OptionalInt sparePort;
     private final SystemScheduler deadlines = new SystemScheduler("s3proxy-deadlines", 1, (runner, failure) -> {
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
@@ -42,33 +42,23 @@ public final class S3Proxy implements AutoCloseable {
 
     /** Writes its files, and creates the bucket unless the directory has it. */
     public S3Proxy(Path directory, int port) {
-        this.directory = directory.toAbsolutePath();
-        endpoint = URI.create("http://127.0.0.1:" + port);
-        try {
-            Files.createDirectories(bucketDirectory());
-            Files.write(credentialsFile(), List.of("aws_access_key_id=" + KEY_ID, "aws_secret_access_key=" + SECRET));
-            Files.write(
-                    settingsFile(),
-                    List.of(
-                            "s3proxy.endpoint=" + endpoint,
-                            "s3proxy.authorization=aws-v2-or-v4",
-                            "s3proxy.identity=" + KEY_ID,
-                            "s3proxy.credential=" + SECRET,
-                            "jclouds.provider=filesystem",
-                            "jclouds.identity=" + KEY_ID,
-                            "jclouds.credential=" + SECRET,
-                            "jclouds.filesystem.basedir=" + bucketDirectory().getParent()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        this(directory, port, OptionalInt.empty());
+    }
+
+    private S3Proxy(Path directory, int port, OptionalInt sparePort) {
+        this.files = new StoreFiles(directory.toAbsolutePath());
+        this.listener = new Endpoint("127.0.0.1", port);
+        this.sparePort = sparePort;
+        files.create();
+    }
+
+    /** The same behind a {@link StoreGate}, which needs a second port. For brokers whose leaders change, and for {@link #refuse}. */
+    public static S3Proxy gated(Path directory, int port, int sparePort) {
+        return new S3Proxy(directory, port, OptionalInt.of(sparePort));
     }
 
     public static boolean isAvailable() {
-        return jar().isPresent();
-    }
-
-    private static Optional<Path> jar() {
-        return Optional.ofNullable(System.getenv(JAR_VARIABLE)).map(Path::of).filter(Files::isRegularFile);
+        return StoreFiles.installedJar().isPresent();
     }
 
     /** Returns when it responds. Does nothing if it runs. */
@@ -76,19 +66,8 @@ public final class S3Proxy implements AutoCloseable {
         if (process != null && process.isAlive()) {
             return;
         }
-        Path jar = jar().orElseThrow(() -> new IllegalStateException(
-                JAR_VARIABLE + " does not name S3Proxy's jar; ./test and ./tidemark-chaos download it"));
         try {
-            process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx1g",
-                            "-XX:+UseSerialGC",
-                            "-XX:-UsePerfData",
-                            "-jar",
-                            jar.toString(),
-                            "--properties",
-                            settingsFile().toString())
+            process = new ProcessBuilder(command())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
                     .start();
@@ -100,6 +79,20 @@ public final class S3Proxy implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while S3Proxy started", e);
         }
+    }
+
+    private List<String> command() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(List.of(java, "-Xmx1g", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+        command.addAll(
+                sparePort.isPresent()
+                        ? files.gatedArguments(listener, sparePort.getAsInt())
+                        : List.of(
+                                "-jar",
+                                StoreFiles.jar().toString(),
+                                "--properties",
+                                files.prepare(listener.toString()).toString()));
+        return command;
     }
 
     private void awaitResponse(Process started) throws InterruptedException {
@@ -115,7 +108,8 @@ public final class S3Proxy implements AutoCloseable {
 
     private boolean responds() {
         try {
-            HttpURLConnection connection = (HttpURLConnection) endpoint.toURL().openConnection(Proxy.NO_PROXY);
+            HttpURLConnection connection =
+                    (HttpURLConnection) endpoint().toURL().openConnection(Proxy.NO_PROXY);
             connection.setReadTimeout(PROBE_TIMEOUT_MS);
             int status = connection.getResponseCode();
             connection.disconnect();
@@ -151,13 +145,12 @@ public final class S3Proxy implements AutoCloseable {
 
     /** What makes a broker use this store, also one that reaches ZooKeeper through a proxy. */
     public Map<String, String> brokerSettings() {
-        Map<String, String> settings = new TreeMap<>();
-        settings.put("remote.log.storage.system.enable", "true");
-        settings.put("remote.store.url", "s3://" + BUCKET);
-        settings.put("remote.s3.endpoint", endpoint.toString());
-        settings.put("remote.s3.credentials", credentialsFile().toString());
-        settings.put("internal.remote.marker.hosts", "chaos");
-        return settings;
+        return files.brokerSettings(listener);
+    }
+
+    /** What a gated one responds from now on; empty to serve again. */
+    public void refuse(Optional<Refusal> refusal) {
+        files.refuse(refusal);
     }
 
     /** A client of the bucket, which the caller closes. */
@@ -167,8 +160,8 @@ public final class S3Proxy implements AutoCloseable {
 
     /** The same for any bucket, prefix and credentials. */
     public StoreThreads open(String bucket, String prefix, Path credentials) {
-        RemoteConfig.S3 config =
-                new RemoteConfig.S3(bucket, prefix, Optional.of(endpoint), "us-east-1", true, Optional.of(credentials));
+        RemoteConfig.S3 config = new RemoteConfig.S3(
+                bucket, prefix, Optional.of(endpoint()), "us-east-1", true, Optional.of(credentials));
         try {
             return S3Store.open(config, new StoreThreads.Counts(8, 4, 8), deadlines, new SystemClock());
         } catch (IOException e) {
@@ -177,20 +170,20 @@ public final class S3Proxy implements AutoCloseable {
     }
 
     public Path credentialsFile() {
-        return directory.resolve("credentials");
+        return files.credentials();
     }
 
     /** Holds each object as the file whose path is its key. */
     public Path bucketDirectory() {
-        return directory.resolve("buckets").resolve(BUCKET);
+        return files.bucket();
     }
 
-    private Path settingsFile() {
-        return directory.resolve("s3proxy.properties");
+    private URI endpoint() {
+        return URI.create("http://" + listener);
     }
 
     private Path logFile() {
-        return directory.resolve("s3proxy.log");
+        return files.directory().resolve("s3proxy.log");
     }
 
     @Override

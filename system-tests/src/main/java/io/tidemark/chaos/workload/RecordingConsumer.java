@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,8 +44,13 @@ final class RecordingConsumer implements AutoCloseable {
 
     /** Reads all partitions from offset 0. */
     void begin(Start start) {
+        begin(start, ledger.partitions());
+    }
+
+    /** Reads these from offset 0. */
+    void begin(Start start, List<TopicPartition> partitions) {
         SortedMap<TopicPartition, Long> beginnings = new TreeMap<>();
-        ledger.partitions().forEach(partition -> beginnings.put(partition, 0L));
+        partitions.forEach(partition -> beginnings.put(partition, 0L));
         assign(beginnings, start);
     }
 
@@ -64,13 +70,18 @@ final class RecordingConsumer implements AutoCloseable {
 
     /** Polls once, and answers false if that failed. A poll without records is left out of the history. */
     boolean poll(Duration timeout) {
+        return pollForFailure(timeout).isEmpty();
+    }
+
+    /** The same; answers the error. */
+    Optional<String> pollForFailure(Duration timeout) {
         ConsumerClient.Polled polled = consumer.poll(timeout);
         if (polled instanceof ConsumerClient.Failure failure) {
             failed(failure);
-            return false;
+            return Optional.of(failure.error());
         }
         record(((ConsumerClient.Records) polled).records());
-        return true;
+        return Optional.empty();
     }
 
     /** Polls once, unless the current assignment has returned records already. */

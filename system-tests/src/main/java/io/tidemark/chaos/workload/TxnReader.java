@@ -3,6 +3,7 @@ package io.tidemark.chaos.workload;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.TxnEvent;
 import io.tidemark.chaos.model.TxnEvent.TxnType;
 import io.tidemark.chaos.model.TxnPlan;
@@ -26,6 +27,7 @@ public final class TxnReader implements Runnable {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int POLLS_PER_REWIND = 30;
     private static final int MAX_REWIND = 300;
+    private static final int REWINDS_PER_REPLAY = 3;
 
     private final Recording recording;
     private final List<Endpoint> bootstrap;
@@ -64,7 +66,10 @@ public final class TxnReader implements Runnable {
                 if (random.nextInt(POLLS_PER_REWIND) == 0) {
                     // A read that begins inside a transaction depends on the index of aborts.
                     int key = random.nextInt(next.length);
-                    next[key] = Math.max(0, next[key] - random.nextInt(MAX_REWIND));
+                    boolean toStart = TierPlan.isTiered(
+                                    recording.info(), partitions.get(key).topic())
+                            && random.nextInt(REWINDS_PER_REPLAY) == 0;
+                    next[key] = toStart ? 0 : Math.max(0, next[key] - random.nextInt(MAX_REWIND));
                     consumer.seek(partitions.get(key), next[key]);
                 }
             }

@@ -6,6 +6,7 @@ import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.model.WorkloadPlan.Consumers;
@@ -31,7 +32,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The clients of a run: the plan's producers, two consumers that follow all partitions, and one that rereads old records at
- * random, so that sealed segments are served too. One loop drives them all. Thread-safe.
+ * random, so that sealed segments are served too; with tiered storage also a {@link Replayer}.
+ * One loop drives them all. Thread-safe.
  */
 public final class Workload implements AutoCloseable {
     /** A long run sends more slowly instead of more than this: it bounds the disks and the checker's memory. */
@@ -41,6 +43,7 @@ public final class Workload implements AutoCloseable {
     private static final int SEGMENT_BYTES = 256 << 10;
     private static final int RECORDS_PER_POLL = 80;
     private static final int RECORDS_PER_REREAD = 2_000;
+    private static final int RECORDS_PER_REPLAY_STEP = 20;
     private static final Duration AWAIT_PERIOD = Duration.ofMillis(20);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
@@ -70,10 +73,12 @@ public final class Workload implements AutoCloseable {
      *
      * @throws java.util.concurrent.CompletionException if the cluster refuses or does not answer
      */
-    public static void createTopics(Admin admin, WorkloadPlan plan) {
+    public static void createTopics(Admin admin, RunInfo run) {
+        WorkloadPlan plan = run.workload();
         int replicas = Math.min(REPLICATION_FACTOR, plan.brokers());
         List<String> topics = new ArrayList<>(plan.topics());
         topics.addAll(plan.transactions() ? TxnPlan.TOPICS : List.of());
+        topics.addAll(TierPlan.isOn(run.settings()) ? List.of(TierPlan.TRIMMED.topic()) : List.of());
         for (String topic : topics) {
             SortedMap<String, String> configs = new TreeMap<>();
             configs.put("min.insync.replicas", Integer.toString(replicas / 2 + 1));
@@ -85,8 +90,10 @@ public final class Workload implements AutoCloseable {
                 configs.put("segment.ms", "10000");
                 configs.put("min.cleanable.dirty.ratio", "0.1");
             }
+            configs.putAll(TierPlan.isTiered(run, topic) ? TierPlan.TOPIC_CONFIGS : Map.of());
             configs.putAll(plan.topicConfigs());
-            admin.createTopic(new Wire.TopicCreation(topic, plan.brokers(), replicas, configs))
+            int partitions = topic.equals(TierPlan.TRIMMED.topic()) ? 1 : plan.brokers();
+            admin.createTopic(new Wire.TopicCreation(topic, partitions, replicas, configs))
                     .join();
         }
     }
@@ -198,6 +205,9 @@ public final class Workload implements AutoCloseable {
         if (client == ClientKind.KAFKA) {
             // Kafka's consumer uses the network only inside poll, so a single poll after a jump would return nothing.
             every(RECORDS_PER_POLL, rereader::pollForFirstRecords);
+        }
+        if (TierPlan.isOn(recording.info().settings())) {
+            every(RECORDS_PER_REPLAY_STEP, new Replayer(recording, ledger, newConsumer(Consumers.CORRECT))::step);
         }
     }
 

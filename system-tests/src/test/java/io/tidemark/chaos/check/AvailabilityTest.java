@@ -81,6 +81,7 @@ final class AvailabilityTest {
                 Map.of(),
                 List.of(),
                 Map.of(),
+                Map.of(),
                 Map.of());
     }
 }

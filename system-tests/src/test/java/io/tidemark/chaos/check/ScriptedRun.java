@@ -50,14 +50,20 @@ public final class ScriptedRun {
     public final Recording recording;
     private final ManualClock clock = new ManualClock();
     private final RecordedClient producer;
+    private final RecordedClient consumer;
     private final List<Long> log = new ArrayList<>();
     private long lastValue;
     private int partitionEpoch;
 
     public ScriptedRun(Path directory, Promises promises) throws IOException {
+        this(directory, promises, Map.of());
+    }
+
+    ScriptedRun(Path directory, Promises promises, Map<String, String> settings) throws IOException {
         folder = new RunFolder(directory);
-        recording = Recording.begin(folder, new RunInfo("scripted", 7, 60_000, Map.of(), PLAN, promises), clock);
+        recording = Recording.begin(folder, new RunInfo("scripted", 7, 60_000, settings, PLAN, promises), clock);
         producer = new RecordedClient(recording.history(), 0, 2);
+        consumer = new RecordedClient(recording.history(), 1, 2);
         for (Host broker : List.of(ONE, TWO)) {
             for (TopicPartition partition : PLAN.partitions()) {
                 fill(broker, partition);
@@ -149,17 +155,24 @@ public final class ScriptedRun {
         return drain();
     }
 
-    RunVerdict drain() {
-        RecordedClient consumer = new RecordedClient(recording.history(), 1, 2);
-        Action assignment = new Action.Assignment(Action.Via.ASSIGN, List.of(0), Action.Start.FINAL_READ);
-        consumer.invoke(assignment);
-        consumer.ok(assignment);
-        ReadRecords all = ReadRecords.of(
+    /** A consumer gives up what it has, is assigned the first partition, and gets the records at these offsets. */
+    void read(Action.Start start, long... offsets) {
+        for (List<Integer> keys : List.of(List.<Integer>of(), List.of(0))) {
+            Action assignment =
+                    new Action.Assignment(Action.Via.ASSIGN, keys, keys.isEmpty() ? Action.Start.KEPT : start);
+            consumer.invoke(assignment);
+            consumer.ok(assignment);
+        }
+        ReadRecords records = ReadRecords.of(
                 0,
-                LongStream.range(0, log.size()).toArray(),
-                log.stream().mapToLong(Long::longValue).toArray());
+                offsets,
+                LongStream.of(offsets).map(offset -> log.get((int) offset)).toArray());
         consumer.invoke(Transfer.of(Action.Function.POLL, List.of(new Step.Asked())));
-        consumer.ok(Transfer.of(Action.Function.POLL, List.of(new Step.Poll(List.of(all)))));
+        consumer.ok(Transfer.of(Action.Function.POLL, List.of(new Step.Poll(List.of(records)))));
+    }
+
+    RunVerdict drain() {
+        read(Action.Start.FINAL_READ, LongStream.range(0, log.size()).toArray());
         recording.history().note(Recording.DRAINED, List.of());
         List.of(ONE, TWO).forEach(broker -> recording.exited(new ProcessExit(broker, recording.nowNanos(), 143, true)));
         return check();

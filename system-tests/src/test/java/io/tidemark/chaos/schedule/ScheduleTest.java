@@ -8,12 +8,15 @@ import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.nemesis.Target;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -172,6 +175,31 @@ final class ScheduleTest {
                 .flatMap(Round::faults)
                 .map(fault -> fault.nemesis() + " " + fault.target())
                 .contains("kill LEADER", "kill CONTROLLER", "kill MAJORITY", "kill ALL", "zookeeper-kill MAJORITY");
+    }
+
+    @Test
+    void shouldAddEveryFaultOfTheStoreBesideTheOthersAndHealItFirst() {
+        ClusterPlan tiered = CLUSTER.withDefaults(TierPlan.BROKER_CONFIGS);
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Schedule plain = Scenario.RANDOM.schedule(seed, Duration.ofMinutes(10), Nemesis.general(), 400, tiered);
+            List<Round> rounds = plain.withStoreFaults().rounds();
+
+            List<Nemesis> added = new ArrayList<>();
+            for (int i = 0; i < rounds.size(); i++) {
+                List<Fault> before = plain.rounds().get(i).faults();
+                List<Fault> now = rounds.get(i).faults();
+                assertThat(now.subList(0, before.size())).isEqualTo(before);
+                for (Fault fault : now.subList(before.size(), now.size())) {
+                    added.add(fault.nemesis());
+                    assertThat(before)
+                            .as("seed %d", seed)
+                            .allMatch(other -> other.fromMs() <= fault.fromMs() && other.untilMs() == fault.untilMs())
+                            .noneMatch(other -> other.nemesis() == Nemesis.ROLLING_RESTART);
+                }
+            }
+            assertThat(added).as("seed %d", seed).hasSizeGreaterThan(10).allMatch(Nemesis::needsStore);
+            assertThat(Set.copyOf(added)).hasSize(5);
+        }
     }
 
     private static Stream<Round> mixedRounds() {

@@ -53,7 +53,7 @@ final class ChaosWorkloadIT {
                     .until(
                             () -> admin.describeCluster().join(),
                             seen -> seen.brokers().size() == 3);
-            Workload.createTopics(admin, PLAN);
+            Workload.createTopics(admin, run);
             play(recording, cluster, brokers.bootstrap());
             brokers.stopAll();
             for (int id = 1; id <= 3; id++) {
