@@ -75,6 +75,7 @@ final class ReleasedDataIT {
         assertThat(run("cluster", "upgrade-format", "--dry-run"))
                 .contains("would raise the storage format from 1 to 3");
         assertThat(run("cluster", "upgrade-format", "--to=2", "--dry-run")).contains("from 1 to 2");
+        assertTieringIsRefused();
         assertRaisedFrom(1);
         for (String topic : RECORDS.keySet()) {
             assertSameRecords(topic, RECORDS.get(topic));
@@ -85,6 +86,8 @@ final class ReleasedDataIT {
         assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":3,\"storageFormat\":3,\"changed\":false}");
         assertWhole(3);
         assertPlanApplies();
+        tierAndEvict("plain");
+        assertSameRecords("plain", RECORDS.get("plain"));
         assertLogContinues();
     }
 
@@ -113,8 +116,48 @@ final class ReleasedDataIT {
         assertTransactionsContinue();
         assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=2\n"));
 
+        assertTieringIsRefused();
         assertRaisedFrom(2);
         assertWhole(3);
+        List<String> uncommitted = ledger("read-uncommitted");
+        List<String> committed = ledger("read-committed");
+        tierAndEvict("ledger");
+        assertThat(ledger("read-uncommitted")).containsExactlyInAnyOrderElementsOf(uncommitted);
+        assertThat(ledger("read-committed")).containsExactlyInAnyOrderElementsOf(committed);
+    }
+
+    private void assertTieringIsRefused() {
+        CommandLine.Result refused =
+                tidemark.execute("topic", "alter", "plain", "-c", "remote.storage.enable=true", "--yes", bootstrap);
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.err()).contains("upgrade-format");
+    }
+
+    /** Returns when no leader has a record of the topic on its disk. */
+    private void tierAndEvict(String topic) {
+        run("tier", "init");
+        run(
+                "topic",
+                "alter",
+                topic,
+                "--yes",
+                "-c=remote.storage.enable=true",
+                "-c=remote.upload.interval.ms=1000",
+                "-c=local.retention.ms=1");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(json("tier", "status", topic).getAsJsonArray("partitions"))
+                        .isNotEmpty()
+                        .map(JsonElement::getAsJsonObject)
+                        .allSatisfy(tier -> {
+                            assertThat(tier.get("logEndOffset").getAsLong()).isPositive();
+                            assertThat(tier.get("localStartOffset")).isEqualTo(tier.get("logEndOffset"));
+                        }));
+    }
+
+    private List<String> ledger(String isolation) {
+        return run("consume", "ledger", "-o", "start", "-e", "--isolation=" + isolation, "-f", "%p %o %v\\n")
+                .lines()
+                .toList();
     }
 
     private void assertRaisedFrom(int format) {
@@ -138,8 +181,13 @@ final class ReleasedDataIT {
 
     /** Without the cleaner, which would be free to remove more than the release had. */
     private void start(List<String> settings) {
-        Stream<String> command =
-                Stream.of("dev", "start", "--brokers=2", "--dir=" + cluster, "--config=log.cleaner.threads=0");
+        Stream<String> command = Stream.of(
+                "dev",
+                "start",
+                "--brokers=2",
+                "--dir=" + cluster,
+                "--config=log.cleaner.threads=0",
+                "--config=log.retention.check.interval.ms=200");
         tidemark.run(Stream.concat(command, settings.stream().map(setting -> "--config=" + setting))
                 .toArray(String[]::new));
         bootstrap = "--bootstrap=" + CommandLine.bootstrapOf(cluster);
