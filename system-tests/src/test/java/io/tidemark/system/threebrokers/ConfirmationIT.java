@@ -15,6 +15,12 @@ import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.tiering.format.Manifest;
+import io.tidemark.tiering.format.MetaName;
+import io.tidemark.tiering.format.TierKeys;
+import io.tidemark.tiering.format.Writer;
+import io.tidemark.tiering.store.Content;
+import io.tidemark.tiering.testkit.MemoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -22,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +51,7 @@ final class ConfirmationIT extends CommandsIT {
     private static final String STRAY_ID = "0123456789abcdef0123456789abcdef";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
+    private Path bucket;
     private Path plan;
     private Path offsets;
     private Path topics;
@@ -60,6 +68,7 @@ final class ConfirmationIT extends CommandsIT {
         return List.of(
                 new Row("cluster upgrade-format"),
                 new Row("topic delete kept", this::raiseFormat),
+                new Row("tier restore lost -r 1", this::storeLostTopic),
                 new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
                 new Row("topic apply --prune-acls -f " + topics, () -> {
                     awaitOutput("acl list -o name", "ALLOW app READ on topic kept\n");
@@ -99,9 +108,16 @@ final class ConfirmationIT extends CommandsIT {
 
     @Override
     ThreeBrokers newCluster(Path directory) throws Exception {
+        bucket = Files.createDirectory(directory.resolve("bucket"));
         return new ThreeBrokers(
                 directory,
                 Map.of(
+                        "remote.log.storage.system.enable",
+                        "true",
+                        "remote.store.url",
+                        "file://" + bucket,
+                        "internal.remote.marker.hosts",
+                        "test",
                         "offsets.topic.num.partitions",
                         "1",
                         "transaction.state.log.num.partitions",
@@ -189,6 +205,16 @@ final class ConfirmationIT extends CommandsIT {
     /** While all brokers are up; the rows of transactions need it. */
     private void raiseFormat() {
         assertThat(ok("cluster upgrade-format --yes")).contains("from 1 to 3");
+    }
+
+    private void storeLostTopic() throws IOException {
+        ok("tier init");
+        TierKeys keys = new TierKeys(new TopicId(1, 1), 0);
+        Manifest head = Manifest.empty(
+                new MetaName(new Writer(1, 0, 0), 1), 0, new Manifest.Source("gone", "lost", 1, new TreeMap<>()));
+        Path file = bucket.resolve(keys.of(head.name()));
+        Files.createDirectories(file.getParent());
+        Files.write(file, MemoryStore.bytesOf(Content.of(head.encode(keys))));
     }
 
     private void beginTransaction() {
