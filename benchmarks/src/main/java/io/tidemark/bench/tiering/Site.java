@@ -24,6 +24,7 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** A running cluster of either system, with Kafka's admin client and producer. */
@@ -166,11 +167,26 @@ final class Site {
     private List<Long> offsets(Topic topic, Supplier<OffsetSpec> spec) throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
         topic.all().forEach(partition -> asked.put(partition, spec.get()));
-        Map<TopicPartition, ListOffsetsResultInfo> found =
-                admin.listOffsets(asked).all().get();
+        Map<TopicPartition, ListOffsetsResultInfo> found = listOffsets(asked);
         return topic.all().stream()
                 .map(partition -> Objects.requireNonNull(found.get(partition)).offset())
                 .toList();
+    }
+
+    /** Admin does not retry at a broker that has not heard of a new topic yet. */
+    private Map<TopicPartition, ListOffsetsResultInfo> listOffsets(Map<TopicPartition, OffsetSpec> asked)
+            throws ExecutionException, InterruptedException {
+        long deadlineNs = clock.monotonicNs() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                return admin.listOffsets(asked).all().get();
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof UnknownTopicOrPartitionException) || clock.monotonicNs() > deadlineNs) {
+                    throw e;
+                }
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
     }
 
     /** Ends the processes, and deletes the cluster's data and logs. */
