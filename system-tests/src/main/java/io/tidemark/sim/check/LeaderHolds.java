@@ -25,10 +25,15 @@ final class LeaderHolds implements Invariant {
             }
         }
         highest.forEach((partition, epoch) -> {
-            if (!look.hadUnclean(partition)) {
+            if (!look.hadUnclean(partition) && !isDeleted(look, partition)) {
                 check(look, partition, epoch);
             }
         });
+    }
+
+    /** Its replicas are no longer observed. Those of a partition that only a restore took out of ZooKeeper are. */
+    private static boolean isDeleted(Look look, TopicPartition partition) {
+        return look.recorded(partition) == null && !look.accountable(partition).isRecordStale();
     }
 
     private void check(Look look, TopicPartition partition, int epoch) {
