@@ -3,6 +3,7 @@ package io.tidemark.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import io.tidemark.chaos.machine.Shell;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,21 +102,15 @@ final class TierMoveIT {
     /** Whole parts go to the tier, and then the tail is filled up. Returns the bytes produced. */
     private long fillTiered(String topic, long bytes) {
         long size = produce(topic, bytes);
-        for (long tail = awaitUploads(topic); tail < TAIL_BYTES - RECORD_BYTES; tail = awaitUploads(topic)) {
-            size += produce(topic, TAIL_BYTES - tail);
-        }
-        return size;
+        return size + produce(topic, Math.max(RECORD_BYTES, TAIL_BYTES - awaitUploads(topic, size)));
     }
 
-    /** Returns the bytes that are left for the next part. */
-    private long awaitUploads(String topic) {
-        return cluster.awaitTiers(
-                        topic,
-                        tier -> tier.get("state").getAsString().equals("open")
-                                && tier.get("lagBytes").getAsLong() < PART_BYTES)
-                .get(0)
-                .get("lagBytes")
-                .getAsLong();
+    /** Returns the bytes that are left for the next part. By offsets, since the reported lag may be older than the last record. */
+    private long awaitUploads(String topic, long size) {
+        ToLongFunction<JsonObject> tail =
+                tier -> size - tier.get("tierEndOffset").getAsLong() * RECORD_BYTES;
+        return tail.applyAsLong(cluster.awaitTiers(topic, tier -> tail.applyAsLong(tier) < PART_BYTES)
+                .get(0));
     }
 
     private long produce(String topic, long bytes) {
