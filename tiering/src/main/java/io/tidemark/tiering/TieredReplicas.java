@@ -61,6 +61,11 @@ public final class TieredReplicas implements AutoCloseable {
                 .orElseGet(CompletableFuture::new);
     }
 
+    /** As {@link Purges#sweepPurged}. One broker of a cluster is enough. */
+    public void sweepPurged() {
+        running().ifPresent(now -> now.loop().execute(now.writers().purges()::sweepPurged));
+    }
+
     /** What is being put may still land. */
     @Override
     public void close() {

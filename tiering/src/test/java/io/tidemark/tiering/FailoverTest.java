@@ -14,6 +14,7 @@ import io.tidemark.model.Isolation;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierState;
+import io.tidemark.model.TopicId;
 import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatches;
@@ -28,7 +29,11 @@ import io.tidemark.tiering.format.DataName;
 import io.tidemark.tiering.format.Extent;
 import io.tidemark.tiering.format.Manifest;
 import io.tidemark.tiering.format.MetaName;
+import io.tidemark.tiering.format.TierKeys;
 import io.tidemark.tiering.format.Writer;
+import io.tidemark.tiering.store.Content;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -279,11 +284,47 @@ final class FailoverTest {
         rig.settle();
         assertThat(one.status().state()).isEqualTo(State.CLOSED);
         assertThat(rig.storedData()).isNotEmpty();
-        rig.pass(TierRig.CLAIM_LIFETIME);
+        // No process remembers the purge or the put.
+        one.tiers.close();
+        rig.new Broker(3).tiers.sweepPurged();
+        rig.pass(TierRig.TICK);
         assertThat(rig.storedData()).isEmpty();
         assertThat(rig.storedMeta())
                 .containsExactly(
                         MetaName.claim(Writer.purging(1)), Manifest.tombstone(1).name());
+    }
+
+    @Test
+    void shouldSweepAllPurgedTiersAndNoOtherAlsoAfterAFailure() {
+        one.produce(30);
+        rig.settle();
+        List<String> late = new ArrayList<>();
+        for (int partition = 0; partition < 120; partition++) {
+            TierKeys keys = new TierKeys(new TopicId(partition % 2 * 2, 1), partition);
+            var unused = two.tiers.purge(keys, 1);
+            if (partition % 59 < 2) {
+                late.add(keys.of(new DataName(0, new Writer(1, 0, 0), 0, false)));
+            }
+        }
+        rig.pass(TierRig.TICK);
+        List<String> tidy = rig.bucket.list("", "", Integer.MAX_VALUE).join();
+        late.forEach(
+                key -> rig.bucket.put(key, Content.of(ByteBuffer.allocate(1))).join());
+
+        two.failing = ("delete " + late.get(0))::equals;
+        for (int pass = 0; pass < 2; pass++) {
+            two.tiers.sweepPurged();
+            rig.pass(TierRig.TICK);
+        }
+        assertThat(rig.bucket.list("", "", Integer.MAX_VALUE).join())
+                .containsAll(tidy)
+                .filteredOn(late::contains)
+                .containsExactly(late.get(0));
+
+        two.failing = call -> false;
+        two.tiers.sweepPurged();
+        rig.pass(TierRig.TICK);
+        assertThat(rig.bucket.list("", "", Integer.MAX_VALUE).join()).isEqualTo(tidy);
     }
 
     @Test

@@ -54,7 +54,7 @@ final class RemoteKeys {
             .doc("Bytes that this broker reads from the store in a second, for consumers.");
     private static final ConfigKey<Duration> SWEEP_INTERVAL = ConfigKey.millis("remote.sweep.interval.ms", 1_000)
             .withDefault("86400000")
-            .doc("Interval between a leader's searches for orphans among all objects of a tiered partition.");
+            .doc("Interval between two searches for orphans among all objects of a tiered or purged partition.");
     private static final ConfigKey<List<String>> MARKER_HOSTS = ConfigKey.list("internal.remote.marker.hosts")
             .withoutDefault()
             .hidden()

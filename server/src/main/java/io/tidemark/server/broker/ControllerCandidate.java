@@ -8,7 +8,9 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.IsrProposals;
+import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.metrics.CapacityMeters;
+import io.tidemark.tiering.TieredReplicas;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,15 +57,25 @@ final class ControllerCandidate implements ControllerLoop.Listener {
                 .withChrootBytes(context.zooKeeper().chrootBytes())
                 .withLog(config.log());
         loop = new ControllerLoop(ports, settings, this);
-        purger = new TierPurger(
-                ports.loop(),
-                new PurgerPorts(
-                        loop, broker.tiering().replicas(), environment.bucket().isPresent()));
+        purger = startPurger(ports.loop(), broker.tiering().replicas());
         broker.controller().bind(loop);
         CapacityMeters.ofCluster(environment.registry(), loop::state);
         broker.afterClockCheck(loop::start);
         config.leaderRebalanceInterval()
                 .ifPresent(period -> environment.scheduler().scheduleEvery(period, loop::preferredElectionDue));
+    }
+
+    private TierPurger startPurger(EventLoop controllerLoop, TieredReplicas tiers) {
+        BrokerEnvironment environment = context.environment();
+        boolean hasStore = environment.bucket().isPresent();
+        if (hasStore) {
+            environment.scheduler().scheduleEvery(environment.tierSettings().sweepInterval(), () -> {
+                if (loop.state().isPresent()) {
+                    tiers.sweepPurged();
+                }
+            });
+        }
+        return new TierPurger(controllerLoop, new PurgerPorts(loop, tiers, hasStore));
     }
 
     ControllerLoop loop() {

@@ -3,9 +3,27 @@ package io.tidemark.tiering.format;
 import io.tidemark.model.TopicId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The keys of one partition's objects. */
 public record TierKeys(TopicId topicId, int partition) {
+    private static final Pattern KEY = Pattern.compile("([0-9a-f]{32})/(0|[1-9]\\d{0,8})/(?:data|meta)/");
+
+    /** The partition among whose objects the key is; empty for a foreign one. */
+    public static Optional<TierKeys> holding(String key) {
+        Matcher match = KEY.matcher(key);
+        return match.lookingAt()
+                ? Optional.of(new TierKeys(TopicId.parse(match.group(1)), Integer.parseInt(match.group(2))))
+                : Optional.empty();
+    }
+
+    /** Sorts after the keys of this partition, and before those of the next. */
+    public String afterAll() {
+        return this + "/~";
+    }
+
     public String metaPrefix() {
         return this + "/meta/";
     }

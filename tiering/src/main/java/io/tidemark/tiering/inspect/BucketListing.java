@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Finds the partitions in a bucket. It jumps from one's keys to the next one's, so its cost does not grow with their histories. */
 public final class BucketListing {
@@ -19,7 +17,6 @@ public final class BucketListing {
 
     private static final int KEYS_PER_LIST = 100;
     private static final int HEADS_PER_ROUND = 8;
-    private static final Pattern KEY = Pattern.compile("([0-9a-f]{32})/(0|[1-9]\\d{0,8})/(?:data|meta)/");
 
     /** After a prefix, sorts above all keys with that prefix that a broker writes. */
     private static final String LAST = "~";
@@ -77,9 +74,9 @@ public final class BucketListing {
                 if (heads.size() == HEADS_PER_ROUND) {
                     return new KeyPage<>(heads, next);
                 }
-                Optional<TierKeys> partition = partitionOf(key);
+                Optional<TierKeys> partition = TierKeys.holding(key);
                 partition.ifPresent(found -> heads.add(Head.read(store, found).thenApply(Head::describe)));
-                next = later(key, partition.map(found -> found + "/" + LAST).orElseGet(() -> pastForeign(key)));
+                next = later(key, partition.map(TierKeys::afterAll).orElseGet(() -> pastForeign(key)));
             }
             if (keys.size() < KEYS_PER_LIST) {
                 return new KeyPage<>(heads, "");
@@ -88,13 +85,6 @@ public final class BucketListing {
             next = later(next, keys.get(KEYS_PER_LIST - 1));
         } while (!budget.isSpent());
         return new KeyPage<>(heads, next);
-    }
-
-    private static Optional<TierKeys> partitionOf(String key) {
-        Matcher match = KEY.matcher(key);
-        return match.lookingAt()
-                ? Optional.of(new TierKeys(TopicId.parse(match.group(1)), Integer.parseInt(match.group(2))))
-                : Optional.empty();
     }
 
     /** The end of a directory that is no topic's; a foreign object among a topic's is passed alone. */

@@ -10,9 +10,7 @@ import io.tidemark.tiering.format.Writer;
 import io.tidemark.tiering.store.ObjectStore;
 import io.tidemark.tiering.store.StoreException;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,33 +18,37 @@ import org.slf4j.LoggerFactory;
 /** Deletes the objects of generations that are over. */
 public final class Purges {
     private static final Logger LOG = LoggerFactory.getLogger(Purges.class);
+    private static final int KEYS_PER_LIST = 100;
 
     private final TierEnvironment environment;
-    private final EventLoop loop;
     private final ObjectStore store;
     private final Turns turns;
 
-    /** The tiers to look at again. */
-    private final Set<TierKeys> watched = new HashSet<>();
+    /** The key after which the sweep of purged tiers goes on. */
+    private String cursor = "";
 
+    private boolean isSweeping;
     private boolean isClosed;
 
     Purges(TierEnvironment environment, EventLoop loop) {
         this.environment = environment;
-        this.loop = loop;
         this.store = new LoopedStore(environment.bucket().manifests(), loop, () -> !isClosed);
         this.turns = new Turns(loop, environment.settings().limits().openings());
     }
 
     /** Succeeds when the generation has only its claim and its tombstone left, or a higher one has taken the tier over. */
     public CompletableFuture<Void> purge(TierKeys keys, int generation) {
-        return turns.run(new Object(), slot -> commitAndSweep(keys, generation)).thenRun(() -> watch(keys));
+        return turns.run(new Object(), slot -> commitAndSweep(keys, generation));
     }
 
-    /** A put to the tier may still land. Once it no longer can, the tier is purged again if it was purged meanwhile. */
-    void watch(TierKeys keys) {
-        if (!isClosed && watched.add(keys)) {
-            loop.schedule(environment.settings().claimLifetime(), () -> repeat(keys));
+    /**
+     * Goes through the bucket, one partition at a time, and deletes what was put into tiers after their purge: they have no writer that
+     * would. A failure ends the pass, and the next one goes on from there.
+     */
+    public void sweepPurged() {
+        if (!isSweeping) {
+            isSweeping = true;
+            sweepNext();
         }
     }
 
@@ -54,22 +56,40 @@ public final class Purges {
         isClosed = true;
     }
 
-    private void repeat(TierKeys keys) {
-        watched.remove(keys);
-        var unused = turns.run(
-                        new Object(),
-                        slot -> new TierObjects(store, keys)
-                                .metaNames()
-                                .thenCompose(names -> purgeIfPurged(keys, names)))
-                .exceptionally(failure -> {
-                    if (StoreException.in(failure).isPresent()) {
-                        LOG.debug("cannot look for late objects of {}; trying again later", keys, failure);
-                        watch(keys);
-                    } else if (!isClosed) {
+    private void sweepNext() {
+        var unused = store.list("", cursor, KEYS_PER_LIST)
+                .thenCompose(this::sweepFirstOf)
+                .whenComplete((done, failure) -> {
+                    if (failure == null && !cursor.isEmpty()) {
+                        sweepNext();
+                        return;
+                    }
+                    isSweeping = false;
+                    if (failure != null && StoreException.in(failure).isPresent()) {
+                        LOG.debug("cannot sweep the purged tiers after key {}", cursor, failure);
+                    } else if (failure != null && !isClosed) {
                         environment.failures().onTaskFailure(Writers.LOOP, failure);
                     }
-                    return null;
                 });
+    }
+
+    /** Sweeps the first partition that has more than a purge leaves, and moves the cursor past it. */
+    private CompletableFuture<Void> sweepFirstOf(List<String> listed) {
+        for (String key : listed) {
+            TierKeys keys = TierKeys.holding(key).orElse(null);
+            if (keys != null && !isLeftByPurge(keys, key)) {
+                cursor = keys.afterAll();
+                return new TierObjects(store, keys).metaNames().thenCompose(names -> purgeIfPurged(keys, names));
+            }
+        }
+        cursor = listed.size() < KEYS_PER_LIST ? "" : listed.get(KEYS_PER_LIST - 1);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private static boolean isLeftByPurge(TierKeys keys, String key) {
+        return key.startsWith(keys.metaPrefix())
+                && keys.metaNames(List.of(key)).stream()
+                        .anyMatch(name -> name.writer().isPurging());
     }
 
     private CompletableFuture<Void> purgeIfPurged(TierKeys keys, List<MetaName> names) {
@@ -77,7 +97,7 @@ public final class Purges {
                 .map(MetaName::writer)
                 .max(Comparator.naturalOrder())
                 .filter(Writer::isPurging)
-                .map(writer -> commitAndSweep(keys, writer.generation()))
+                .map(writer -> purge(keys, writer.generation()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

@@ -25,11 +25,6 @@ final class Retry {
         return failures > 0;
     }
 
-    /** Whether no attempt runs, and the last one has succeeded. */
-    boolean isSettled() {
-        return !isRunning && !hasFailed();
-    }
-
     void onStarted() {
         isRunning = true;
     }

@@ -129,9 +129,6 @@ public final class TierWriter implements ManifestSource {
     /** The term has ended, or the broker stops. */
     public void close() {
         isClosed = true;
-        if (!retry.isSettled()) {
-            writers.purges().watch(keys);
-        }
     }
 
     private boolean isActive() {
@@ -328,7 +325,6 @@ public final class TierWriter implements ManifestSource {
             return;
         }
         stop(new Problem(State.CLOSED, "its tier was purged"));
-        writers.purges().watch(keys);
         writers.loop.execute(() -> {
             partition.tierEvents().onPurged(term, nowNs()).ifPresent(this::onServing);
             environment.replicas().signals().startMoved(partition.partition());
