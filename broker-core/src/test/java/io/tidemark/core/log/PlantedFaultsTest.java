@@ -93,9 +93,9 @@ final class PlantedFaultsTest {
     private static List<Fault> faultsOfReadsAndCuts() {
         return List.of(
                 fault(
-                        "segment.TimeWalk",
-                        "record.timestampMs() >= request.timestampMs()",
-                        "record.timestampMs() > request.timestampMs()",
+                        "internal.RecordTimes",
+                        "record.timestampMs() >= timestampMs",
+                        "record.timestampMs() > timestampMs",
                         LogFinder.class),
                 fault(
                         "segment.SegmentReader",
