@@ -429,7 +429,10 @@ final class SegmentedLog implements Log {
     /** A crash leaves the abort index of the recovery point's segment incomplete; without a snapshot its rebuild reads the whole log. */
     private void pruneSnapshots(long recoveryPoint) throws IOException {
         long base = state.lastView().segments().startFor(recoveryPoint).base();
-        snapshots.prune(recoveryPoint, Math.max(base, state.producers.firstAbortOffset()));
+        // A truncation may remove every snapshot above the committed bound, and evicted batches cannot be read again.
+        long bound =
+                state.config().tiering().enabled() ? Math.min(recoveryPoint, state.committedBound()) : recoveryPoint;
+        snapshots.prune(bound, Math.max(base, state.producers.firstAbortOffset()));
     }
 
     private AppendResult append(Role required, int leaderEpoch, ByteBuffer batches, Append append) {

@@ -3,10 +3,12 @@ package io.tidemark.core.log;
 import static io.tidemark.core.log.LogRig.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.config.TieringConfig;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.ProducerStamp;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +91,33 @@ final class ProducersAfterLoadTest {
         // then
         assertThat(rig.filesWith(".snapshot"))
                 .containsExactly("00000000000000000024.snapshot", "00000000000000000028.snapshot");
+    }
+
+    /** Fails if: the snapshot at the local start is pruned while a truncation can still remove all later ones. */
+    @Test
+    void shouldKnowTheProducersOfEvictedBatchesAfterATruncationAndACrash() throws Exception {
+        // given: the producer's only batch is evicted, and several uncommitted segments follow
+        LogRig tiered = new LogRig(
+                LogRig.CONFIG.withSegmentBytes(400).with(new TieringConfig(true, -1, 0, false, Duration.ofMinutes(1))));
+        SegmentedLog log = tiered.leader();
+        append(log, 0, Batches.of(new ProducerStamp(7, (short) 0, 0), "a"));
+        log.committedBound(1);
+        log.tiering().evictBelow(1);
+        log.applyRetention(0);
+        assertThat(log.startOffset()).isEqualTo(1);
+        for (int i = 0; i < 20; i++) {
+            append(log, 0, Batches.ofSize(100));
+        }
+        tiered.restartCleanly();
+
+        // when
+        tiered.log().truncateTo(1);
+        tiered.crash();
+
+        // then
+        tiered.log().becomeLeader(1);
+        assertThat(tiered.log().appendAsLeader(Batches.of(new ProducerStamp(7, (short) 0, 0), "a"), 1))
+                .isEqualTo(new AppendResult.Duplicate(0, 0, tiered.log().end()));
     }
 
     @Test
