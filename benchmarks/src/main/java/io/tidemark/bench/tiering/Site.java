@@ -2,13 +2,14 @@ package io.tidemark.bench.tiering;
 
 import io.tidemark.bench.compare.Brokers;
 import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -71,7 +72,10 @@ final class Site {
                         -1),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
-        new Random(1).nextBytes(value);
+        Randomness randomness = new SystemRandomness();
+        for (int i = 0; i < value.length; i++) {
+            value[i] = (byte) randomness.nextInt(256);
+        }
     }
 
     static double mibPerSecond(long records, long elapsedNs) {
