@@ -64,9 +64,10 @@ public final class BucketGuard {
     }
 
     private ObjectStore gate(ObjectStore store) {
+        ObjectStore confirmed = new ConfirmedStore(store, watch);
         return new GatedStore(() -> watch.firstCheck().thenApply(checked -> {
             watch.requireVerified();
-            return store;
+            return confirmed;
         }));
     }
 

@@ -25,6 +25,9 @@ final class MarkerWatch {
     static final Duration RETRY_INTERVAL = StoreHealth.FAILING_AFTER;
     static final Duration SLOW_CHECK = Duration.ofSeconds(5);
 
+    /** A read of the marker that began this recently stands for one before a call. */
+    static final Duration FRESH = Duration.ofSeconds(1);
+
     private static final String MISSING = "the store has no marker of this cluster: check remote.store.url,"
             + " and run \"tidemark tier init\" if the store is new";
 
@@ -40,6 +43,7 @@ final class MarkerWatch {
 
     private volatile String lastFailure = "the broker is stopping";
     private volatile int slowChecks;
+    private volatile long confirmedNs;
     private long inits;
     private long nextRewriteNs;
     private Cancellable timer = () -> {};
@@ -52,6 +56,7 @@ final class MarkerWatch {
         this.clock = markers.clock();
         this.afterCheck = afterCheck;
         nextRewriteNs = clock.monotonicNs();
+        confirmedNs = nextRewriteNs - FRESH.toNanos();
     }
 
     void start() {
@@ -90,6 +95,27 @@ final class MarkerWatch {
             throw new StoreException(
                     Kind.WRONG_BUCKET, wrongBucket().orElse("the cluster's marker is not read yet: " + lastFailure));
         }
+    }
+
+    /** Reads the marker now, and fails unless it is ours. Another verdict holds until the next check. */
+    CompletableFuture<Void> confirm() {
+        long beganNs = clock.monotonicNs();
+        return markers.judge().thenAccept(found -> {
+            if (found instanceof Ours) {
+                confirmedNs = beganNs;
+            } else {
+                verdict = found;
+                afterCheck.run();
+                throw new StoreException(
+                        Kind.WRONG_BUCKET, found instanceof Foreign foreign ? foreign.reason() : MISSING);
+            }
+            // Another call may have met the wrong bucket meanwhile.
+            requireVerified();
+        });
+    }
+
+    CompletableFuture<Void> confirmUnlessFresh() {
+        return clock.monotonicNs() - confirmedNs < FRESH.toNanos() ? CompletableFuture.allOf() : confirm();
     }
 
     /** This broker has written the marker itself. What a running check has read is older. */

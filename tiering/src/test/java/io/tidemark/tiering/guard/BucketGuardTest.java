@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BucketGuardTest {
     private static final String KEY = Marker.key("c");
@@ -142,7 +143,8 @@ final class BucketGuardTest {
         CompletableFuture<Void> put = guard.bucket().uploads().put("k", text("x"));
         assertThat(guard.status().state()).isEqualTo(State.CHECKING);
         assertThat(memory.objects()).doesNotContainKey("k");
-        advance(2);
+        // The check, and the put between two reads of the marker.
+        advance(4);
 
         assertThat(put).isCompleted();
         assertThat(guard.status()).isEqualTo(StoreStatus.OK);
@@ -361,6 +363,48 @@ final class BucketGuardTest {
                         .counter()
                         .count())
                 .isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "list", "get", "range"})
+    void shouldFailACallThatReachesASwappedBucketBeforeTheNextCheck(String operation) {
+        mark("a");
+        BucketGuard guard = start(false, "a");
+        ObjectStore store = guard.bucket().manifests();
+        assertThat(store.put("part", text("x"))).isCompleted();
+        fails(Kind.NOT_FOUND, store.get("absent", 1));
+
+        memory.objects().clear();
+        fails(
+                Kind.WRONG_BUCKET,
+                switch (operation) {
+                    case "put" -> store.put("manifest", text("x"));
+                    case "list" -> store.list("", "", 1);
+                    case "get" -> store.get("part", 1);
+                    default -> store.get("part", 0, ByteBuffer.allocate(1));
+                });
+        assertThat(refused(guard)).contains("no marker");
+        assertThat(guard.status().state()).isEqualTo(State.WRONG_BUCKET);
+
+        mark("a");
+        advance(10);
+        assertThat(store.put("manifest", text("x"))).isCompleted();
+    }
+
+    @Test
+    void shouldFailAPutIntoABucketThatIsSwappedBackRightAfterIt() {
+        mark("a");
+        BucketGuard guard = start(false, "a");
+        memory.objects().clear();
+        advance(2);
+        fault = (operation, key) -> {
+            if (operation.equals("put")) {
+                mark("a");
+            }
+            return null;
+        };
+
+        fails(Kind.WRONG_BUCKET, guard.bucket().uploads().put("part", text("x")));
     }
 
     @Test
