@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** The keys of one partition's objects. */
 public record TierKeys(TopicId topicId, int partition) {
-    private static final Pattern KEY = Pattern.compile("([0-9a-f]{32})/(0|[1-9]\\d{0,8})/(?:data|meta)/");
+    private static final Pattern KEY = Pattern.compile("([0-9a-f]{32})/(0|[1-9]\\d{0,5})/(?:data|meta)/");
 
     /** The partition among whose objects the key is; empty for a foreign one. */
     public static Optional<TierKeys> holding(String key) {
