@@ -45,6 +45,7 @@ final class Accountable {
     private final List<PartitionState> states = new ArrayList<>();
     private int excusedBatches;
     private boolean recordIsStale;
+    private int unawareEpoch = -1;
 
     /** Whether a disaster took a copy that had been proved in a leader epoch. */
     @FunctionalInterface
@@ -124,6 +125,11 @@ final class Accountable {
         return recordIsStale;
     }
 
+    /** The leader epoch of the last state under which {@link #ledUnaware} excused a batch; else -1. */
+    int unawareEpoch() {
+        return unawareEpoch;
+    }
+
     /** A broker that cannot know of the restore leads under that stale state: what a member of the state lacks may be lost. */
     void ledUnaware(PartitionState state, BiPredicate<Integer, BatchMark> holds) {
         List<Member> members =
@@ -131,6 +137,9 @@ final class Accountable {
         for (Entry entry : current.values()) {
             boolean isHeld = members.stream().allMatch(member -> holds.test(member.brokerId(), entry.batch));
             entry.members = isHeld ? ids(members) : 0;
+            if (!isHeld) {
+                unawareEpoch = state.leaderEpoch();
+            }
             entry.withoutCopy = 0;
             settle(entry);
         }

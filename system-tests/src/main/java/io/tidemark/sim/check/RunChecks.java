@@ -134,6 +134,17 @@ public final class RunChecks {
         accountable.values().forEach(Accountable::recordWentStale);
     }
 
+    /** The last leader epoch in which a restore that the leader could not detect put committed batches at risk; else -1. */
+    public int unawareEpoch(TopicPartition partition) {
+        Accountable each = accountable.get(partition);
+        return each == null ? -1 : each.unawareEpoch();
+    }
+
+    /** From now on the partition is checked as after an unclean election. */
+    public void countAsUnclean(TopicPartition partition) {
+        states.countAsUnclean(partition);
+    }
+
     /** Whether ZooKeeper was ever restored. */
     public boolean wasRestored() {
         return wasRestored;

@@ -104,6 +104,10 @@ final class StateWatch implements ZkTree.Changes {
         return !afterRecovery.contains(partition) && !hadUnclean(partition);
     }
 
+    void countAsUnclean(TopicPartition partition) {
+        afterUnclean.add(partition);
+    }
+
     /** Whether somebody was elected who may lack committed records though others have them. */
     boolean hadUnclean(TopicPartition partition) {
         return afterUnclean.contains(partition);

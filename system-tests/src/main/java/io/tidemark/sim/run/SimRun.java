@@ -209,10 +209,9 @@ public final class SimRun {
         RunChecks checks = cluster.checks();
         cluster.await(
                 "all replicas are sound, in sync and caught up, and moves have left nothing behind",
-                () -> checks.isLastCopyDamaged() || (workload.isIdle() && checks.isAtRest() && striker.areMovesDone()),
+                () -> needsOperator() || (workload.isIdle() && checks.isAtRest() && striker.areMovesDone()),
                 LONGEST_DRAIN);
-        if (checks.isLastCopyDamaged()) {
-            // Nobody gets past the damage until an operator acts.
+        if (needsOperator()) {
             return;
         }
         cluster.await("all brokers have the last quotas", quotas::areAdopted, LONGEST_DRAIN);
@@ -225,6 +224,11 @@ public final class SimRun {
         }
         workload.end();
         tiers.ifPresent(TierWorkload::finish);
+    }
+
+    private boolean needsOperator() {
+        return cluster.checks().isLastCopyDamaged()
+                || tiers.filter(TierWorkload::needsOperator).isPresent();
     }
 
     /** What clients saw has to be what they were promised. */

@@ -18,7 +18,8 @@ public enum TierCoverage {
     PURGES("purges"),
     NEW_GENERATIONS("tiers enabled again"),
     HUNG_STORES("failovers with a hung store"),
-    RESTORES("restores by a second cluster");
+    RESTORES("restores by a second cluster"),
+    DIVERGED_LEADERS("leaders behind their tier after an undetected restore of ZooKeeper");
 
     private final String text;
 

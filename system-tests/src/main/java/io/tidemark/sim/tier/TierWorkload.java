@@ -113,6 +113,11 @@ public final class TierWorkload {
         reader.stop();
     }
 
+    /** Whether a tier is stuck until an operator announces a restore of ZooKeeper. */
+    public boolean needsOperator() {
+        return checks.logs().stream().anyMatch(TieredLog::hasDiverged);
+    }
+
     /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
     public void finish() {
         await(cluster, TierRule.R10, () -> {

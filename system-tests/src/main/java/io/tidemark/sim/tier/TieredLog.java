@@ -33,6 +33,7 @@ final class TieredLog {
     private final StoredTier stored;
     private final SortedMap<Integer, Seen> seen = new TreeMap<>();
     private final NavigableMap<Long, BatchMark> committed = new TreeMap<>();
+    private boolean hasDiverged;
 
     /** What was last seen of a replica. */
     private static final class Seen {
@@ -84,6 +85,11 @@ final class TieredLog {
     /** Whether no committed batch was lost, so that {@link #committed} is the log. */
     boolean isIntact() {
         return recorded() != null && cluster.checks().isIntact(partition);
+    }
+
+    /** Whether a leader that could not detect a restore of ZooKeeper has served without tiered records. */
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     /** By base offset, all batches that were ever committed. */
@@ -171,7 +177,7 @@ final class TieredLog {
             }
             Manifest binding = stored.binding(generation);
             if (binding != null && view.leaderEpoch() >= binding.name().writer().leaderEpoch()) {
-                checkContinues(mirror, binding);
+                checkContinues(mirror, state, binding);
             }
         }
     }
@@ -185,19 +191,34 @@ final class TieredLog {
         }
     }
 
+    /** R4 holds for the losses that a controller knows of. The objects are still checked after any other. */
+    private void checkContinues(ReplicaMirror leader, PartitionState state, Manifest binding) {
+        Optional<String> lack = lack(leader, binding);
+        if (lack.isPresent()
+                && cluster.checks().unawareEpoch(partition) <= state.tier().lossEpoch()) {
+            throw TierRule.R4.violation(who(leader) + " leads " + lack.get());
+        }
+        if (lack.isPresent() && !hasDiverged) {
+            hasDiverged = true;
+            counts.add(TierCoverage.DIVERGED_LEADERS, 1);
+            // What this leader commits is dropped for the tier's records once the restore is known.
+            cluster.checks().countAsUnclean(partition);
+        }
+    }
+
     /** Logs that agree on a batch agree on all before it. */
-    private void checkContinues(ReplicaMirror leader, Manifest binding) {
+    private Optional<String> lack(ReplicaMirror leader, Manifest binding) {
         if (leader.logEnd() < binding.endOffset()) {
-            throw TierRule.R4.violation(who(leader) + " leads with a log that ends at " + leader.logEnd()
-                    + ", below the tier end " + binding.endOffset());
+            return Optional.of(
+                    "with a log that ends at " + leader.logEnd() + ", below the tier end " + binding.endOffset());
         }
-        if (!binding.extents().isEmpty()) {
-            BatchMark tiered = stored.bound().lastEntry().getValue();
-            if (!leader.holds(tiered)) {
-                throw TierRule.R4.violation(
-                        who(leader) + " leads without the tiered " + tiered.text() + " of epoch " + tiered.epoch());
-            }
+        if (binding.extents().isEmpty()) {
+            return Optional.empty();
         }
+        BatchMark tiered = stored.bound().lastEntry().getValue();
+        return leader.holds(tiered)
+                ? Optional.empty()
+                : Optional.of("without the tiered " + tiered.text() + " of epoch " + tiered.epoch());
     }
 
     /** A replica knows the producers of the batches that only the tier has. Trims and retention may make it forget them. */

@@ -16,6 +16,7 @@ import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimStore;
+import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.client.ClientObserver;
@@ -73,6 +74,43 @@ final class TierFailuresTest {
                 .isFalse();
         assertThat(rig.lookUp(Probe.earliest(PARTITION))).contains(0L);
         assertThat(rig.readAll()).isEqualTo(TierRig.values(0, 25));
+    }
+
+    // The exception to R4.
+    @Test
+    void shouldKeepTheTierAgainstALeaderThatCannotDetectARestoreOfZooKeeper() {
+        TierRig rig = new TierRig();
+        SimZooKeeperBackups backups = new SimZooKeeperBackups(rig.cluster);
+        rig.write(2);
+        rig.cluster.run(WHILE);
+        backups.backup();
+        rig.cluster.crash(3);
+        rig.write(18);
+        rig.awaitTiered(20);
+        rig.cluster.crash(1);
+        rig.cluster.crash(2);
+
+        backups.restore();
+        rig.cluster.start(3);
+        rig.awaitLeader(3);
+        rig.write(30);
+        rig.cluster.run(WHILE);
+        assertThat(rig.cluster
+                        .machine(3)
+                        .running()
+                        .broker()
+                        .tiering()
+                        .replicas()
+                        .status(PARTITION)
+                        .map(TierStatus::state))
+                .contains(TierStatus.State.STUCK);
+        assertThat(rig.tiers.needsOperator()).isTrue();
+        assertThat(rig.head().endOffset()).isEqualTo(20);
+
+        rig.cluster.start(1);
+        rig.cluster.start(2);
+        rig.awaitTiered(20);
+        assertThat(rig.readAll()).isEqualTo(TierRig.values(0, 20));
     }
 
     // R2; Redpanda's issue 3272, a deposed leader overwrote a segment; Redpanda's issue 14222, work began from a stale
