@@ -18,6 +18,7 @@ import java.util.List;
  * @param controllerEpoch epoch of the controller that wrote this state
  * @param movement what reassignments are doing to it
  * @param tier whether it is tiered
+ * @param mirror whether it copies another cluster's partition
  */
 public record PartitionState(
         TopicId topicId,
@@ -31,7 +32,8 @@ public record PartitionState(
         int effectiveMinIsr,
         int controllerEpoch,
         Movement movement,
-        TierState tier) {
+        TierState tier,
+        MirrorState mirror) {
     /** The value of {@link #leader} while the partition has none. */
     public static final int NO_LEADER = -1;
 
@@ -41,7 +43,7 @@ public record PartitionState(
         eligible = List.copyOf(eligible);
     }
 
-    /** Of a partition that is not tiered. */
+    /** Of a partition that is neither tiered nor a mirror. */
     public PartitionState(
             TopicId topicId,
             TopicPartition partition,
@@ -66,7 +68,8 @@ public record PartitionState(
                 effectiveMinIsr,
                 controllerEpoch,
                 movement,
-                TierState.NONE);
+                TierState.NONE,
+                MirrorState.NONE);
     }
 
     /** The same with another tier state; no epoch changes. */
@@ -83,6 +86,25 @@ public record PartitionState(
                 effectiveMinIsr,
                 controllerEpoch,
                 movement,
+                changed,
+                mirror);
+    }
+
+    /** The same with another mirror state; no epoch changes. */
+    public PartitionState withMirror(MirrorState changed) {
+        return new PartitionState(
+                topicId,
+                partition,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                isr,
+                eligible,
+                effectiveMinIsr,
+                controllerEpoch,
+                movement,
+                tier,
                 changed);
     }
 
@@ -100,7 +122,8 @@ public record PartitionState(
                 effectiveMinIsr,
                 controllerEpoch,
                 moving,
-                tier);
+                tier,
+                mirror);
     }
 
     /** The number of replicas without those that are being added. */

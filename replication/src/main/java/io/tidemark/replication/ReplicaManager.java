@@ -131,9 +131,9 @@ public final class ReplicaManager {
         this.strays = new StrayLogs(storage.logs(), others.partitions());
     }
 
-    /** The listener hears of each replica whose role may have changed, with no lock held. For tiered storage: not part of the API. */
+    /** The listener hears of each replica whose role may have changed, with no lock held. Not part of the API. */
     public void listenToRoles(Consumer<Partition> listener) {
-        roleListener = listener;
+        roleListener = roleListener.andThen(listener);
     }
 
     /** Reads the checkpoints, then starts what is periodic. To be called once, before the first update. */

@@ -360,6 +360,7 @@ final class FailoverTest {
                 1,
                 1,
                 Movement.NONE,
-                state.tier());
+                state.tier(),
+                state.mirror());
     }
 }

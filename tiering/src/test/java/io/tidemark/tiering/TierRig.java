@@ -23,6 +23,7 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ProducerIdAndEpoch;
@@ -165,7 +166,8 @@ final class TierRig implements AutoCloseable {
                 1,
                 1,
                 Movement.NONE,
-                new TierState(1, lossEpoch));
+                new TierState(1, lossEpoch),
+                MirrorState.NONE);
     }
 
     static List<String> values(int from, int to) {

@@ -8,6 +8,7 @@ import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierState;
@@ -168,7 +169,8 @@ final class Adoption {
                 rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                 draft.controllerEpoch(),
                 Movement.NONE,
-                tier));
+                tier,
+                MirrorState.NONE));
     }
 
     /** A list counts only under the registration that made it: a broker that has restarted since may have lost records. */

@@ -67,7 +67,8 @@ final class PartitionChange {
                 minIsr,
                 old.controllerEpoch(),
                 old.movement(),
-                old.tier());
+                old.tier(),
+                old.mirror());
     }
 
     /**
@@ -87,7 +88,8 @@ final class PartitionChange {
                 next.effectiveMinIsr(),
                 controllerEpoch,
                 next.movement(),
-                next.tier());
+                next.tier(),
+                next.mirror());
         check(old, stamped);
         return stamped;
     }
@@ -106,7 +108,8 @@ final class PartitionChange {
                 old.effectiveMinIsr(),
                 old.controllerEpoch(),
                 old.movement(),
-                old.tier());
+                old.tier(),
+                old.mirror());
     }
 
     private void check(PartitionState old, PartitionState next) {

@@ -114,7 +114,8 @@ final class Placement {
                 partition.effectiveMinIsr(),
                 partition.controllerEpoch(),
                 partition.movement(),
-                partition.tier());
+                partition.tier(),
+                partition.mirror());
     }
 
     private List<Member> without(PartitionState partition, List<Member> members, Predicate<Member> out) {

@@ -134,7 +134,8 @@ public final class RestoreFence {
                 like.effectiveMinIsr(),
                 like.controllerEpoch(),
                 Movement.NONE,
-                like.tier());
+                like.tier(),
+                like.mirror());
     }
 
     /** The partition in a new leader epoch, with neither epoch below {@code floor}. */
@@ -151,6 +152,7 @@ public final class RestoreFence {
                 old.effectiveMinIsr(),
                 old.controllerEpoch(),
                 old.movement(),
-                old.tier());
+                old.tier(),
+                old.mirror());
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.core.config.StoredSettings;
 import io.tidemark.core.config.TieringConfig;
 import io.tidemark.core.config.TieringKeys;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
@@ -256,7 +257,8 @@ final class TierRestoration {
                     rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                     draft.controllerEpoch(),
                     Movement.NONE,
-                    new TierState(start.generation(), start.leaderEpoch()));
+                    new TierState(start.generation(), start.leaderEpoch()),
+                    MirrorState.NONE);
             added.put(number, new VersionedState(state, 0));
         }
         size.write(draft, spec, topic, added);

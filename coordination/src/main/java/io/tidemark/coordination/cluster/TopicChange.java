@@ -9,6 +9,7 @@ import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicNames;
@@ -297,7 +298,8 @@ final class TopicChange {
                 rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                 draft.controllerEpoch(),
                 Movement.NONE,
-                TierChange.ofNewPartition(draft, topic, 0));
+                TierChange.ofNewPartition(draft, topic, 0),
+                MirrorState.NONE);
     }
 
     private static void warnOfAlike(ClusterDraft draft, String name) {

@@ -9,6 +9,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
@@ -205,7 +206,8 @@ final class ZkMessages {
                 node.getEffectiveMinIsr(),
                 node.getControllerEpoch(),
                 node.hasMovement() ? movement(node.getMovement(), node.getReplicasList()) : Movement.NONE,
-                node.hasTier() ? tier(node.getTier()) : TierState.NONE);
+                node.hasTier() ? tier(node.getTier()) : TierState.NONE,
+                MirrorState.NONE);
     }
 
     private static TierState tier(StoredTier stored) {

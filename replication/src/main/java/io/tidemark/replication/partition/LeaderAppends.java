@@ -6,6 +6,7 @@ import io.tidemark.core.log.LogClosedException;
 import io.tidemark.core.log.UnknownProducers;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.partition.LocalReplicaState.Published;
@@ -84,6 +85,21 @@ final class LeaderAppends {
         }
     }
 
+    /** See {@link MirrorEvents#append}. */
+    LeaderAppend copied(ByteBuffer batches, int leaderEpoch) {
+        Published now = published.get();
+        PartitionState state = now.state();
+        if (!now.view().leadsIn(leaderEpoch) || state == null || state.mirror().mode() != MirrorState.Mode.COPYING) {
+            ErrorCode error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            return refused(error, Fencing.message(error, log.partition()), now);
+        }
+        try {
+            return outcome(log.appendAsFollower(batches, leaderEpoch), now, -1);
+        } catch (LogClosedException e) {
+            return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, e.toString(), now);
+        }
+    }
+
     private LeaderAppend append(ByteBuffer batches, int clientLeaderEpoch, Acks acks, IntFunction<AppendResult> write) {
         Published now = published.get();
         LeaderAppend refusal = refusal(now, clientLeaderEpoch, acks);
@@ -104,6 +120,13 @@ final class LeaderAppends {
 
     private @Nullable LeaderAppend refusal(Published now, int clientLeaderEpoch, Acks acks) {
         ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
+        if (error == ErrorCode.NONE && now.isMirror()) {
+            // Every client retries this code, so a producer that is pointed here early waits for the cut-over (M2).
+            return refused(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    log.partition() + " is a mirror, and takes no writes until it is promoted",
+                    now);
+        }
         if (error == ErrorCode.NONE && acks == Acks.ALL && !now.view().gateOpen()) {
             error = ErrorCode.NOT_ENOUGH_REPLICAS;
         }

@@ -7,7 +7,7 @@ import io.tidemark.replication.internal.tier.TierRange;
 import java.util.Optional;
 
 /** The offsets that a leader with this view gives to consumers. Reads no file. */
-record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view) {
+record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean isMirror) {
     /** @param epochStartOffset where the leader's epoch begins */
     OffsetLookup lookup(OffsetLookup.Which which, long epochStartOffset) {
         boolean isEndKnown = view.highWatermark() >= epochStartOffset;
@@ -42,8 +42,10 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view) {
                 offset, view.leaderEpoch(), -1, tier.epochs().epochAt(offset));
     }
 
+    /** A mirror's next batch is of a lower epoch than its leader's, which a client would take for a truncation. */
     private OffsetLookup end(long offset) {
-        return new OffsetLookup.Found(offset, view.leaderEpoch(), -1, view.leaderEpoch());
+        return new OffsetLookup.Found(
+                offset, view.leaderEpoch(), -1, isMirror ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
     }
 
     private OffsetLookup notAvailable() {

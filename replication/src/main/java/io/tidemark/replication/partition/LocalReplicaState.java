@@ -7,6 +7,7 @@ import io.tidemark.core.log.LogDamage;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.record.Placeholder;
@@ -77,7 +78,11 @@ final class LocalReplicaState {
             PartitionView view,
             ErrorCode idleError,
             @Nullable PartitionState state,
-            SortedMap<Integer, Long> logStarts) {}
+            SortedMap<Integer, Long> logStarts) {
+        boolean isMirror() {
+            return state != null && state.mirror().isMirror();
+        }
+    }
 
     LocalReplicaState(Log log, int localBrokerId, ReplicaSettings settings, long initialHighWatermark) {
         this.log = log;
@@ -144,13 +149,15 @@ final class LocalReplicaState {
     /**
      * The tier is open: a leader that has waited for it takes its role.
      *
-     * @param firstAppends runs as the leader, and before any producer is served
+     * @param firstAppends runs as the leader, and before any producer is served; not in a mirror, which copies what it lacks
      */
     Advance serve(long nowNs, Runnable firstAppends) {
         if (leader == null) {
             return lead(Objects.requireNonNull(known), nowNs, firstAppends);
         }
-        firstAppends.run();
+        if (!published.isMirror()) {
+            firstAppends.run();
+        }
         return onLocalEnd();
     }
 
@@ -203,6 +210,10 @@ final class LocalReplicaState {
     /** Null if the follower, whose log does not diverge, can continue from this one. */
     private @Nullable FollowerCount unlessContinues(FetchEntry entry, boolean isMember, LogEnd end) {
         long offset = entry.fetchOffset();
+        if (offset > end.offset() && published.isMirror()) {
+            // A mirror's leader opens no epoch of its own, so an empty one has none in which the logs could diverge.
+            return new FollowerCount.Diverging(new EpochEnd(entry.lastFetchedEpoch(), end.offset()));
+        }
         long localStart = log.startOffset();
         // An in-sync follower has the committed records. Any other might keep producer states of uncommitted ones.
         boolean isUnverified =
@@ -359,12 +370,12 @@ final class LocalReplicaState {
 
     /** To be called as a leader only. */
     OffsetLookup lookup(OffsetLookup.Which which) {
-        return new LeaderOffsets(log, tier, published.view())
+        return new LeaderOffsets(log, tier, published.view(), published.isMirror())
                 .lookup(which, Objects.requireNonNull(leader).epochStart().offset());
     }
 
     OffsetLookup endOfEpoch(int epoch) {
-        return new LeaderOffsets(log, tier, published.view()).endOfEpoch(epoch);
+        return new LeaderOffsets(log, tier, published.view(), published.isMirror()).endOfEpoch(epoch);
     }
 
     /** To be called as a leader only. */
@@ -441,6 +452,28 @@ final class LocalReplicaState {
         endRole(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         known = state;
         tier.begin(state, isLeader);
+        if (state.mirror().mode() != MirrorState.Mode.NONE) {
+            log.becomeFollower(state.leaderEpoch());
+            reset(state.mirror());
+        }
+    }
+
+    /** Repeating it is harmless: nothing is appended while a partition resets. */
+    private void reset(MirrorState mirror) {
+        if (mirror.mode() == MirrorState.Mode.RESETTING) {
+            if (mirror.resetOffset() <= log.startOffset()) {
+                restart(mirror.resetOffset());
+            } else if (mirror.resetOffset() < log.end().offset()) {
+                cut(mirror.resetOffset());
+            }
+            log.force();
+        }
+        if (log.end().offset() < mirror.startOffset()) {
+            restart(mirror.startOffset());
+        }
+        if (log.startOffset() >= mirror.startOffset()) {
+            tier.onDeletedBelow(mirror.startOffset());
+        }
     }
 
     /** The replica has no role until {@link #serve}. A later state of the same epoch does not interrupt the opening. */
@@ -457,18 +490,27 @@ final class LocalReplicaState {
     }
 
     private Advance lead(PartitionState state, long nowNs, Runnable firstAppends) {
-        LogEnd epochStart = log.becomeLeader(state.leaderEpoch());
-        if (isInGap(epochStart)) {
-            // Followers advance by batches only, and must get here to join the in-sync set.
-            log.appendAsLeader(Placeholder.unassigned().bytes(), state.leaderEpoch());
-        }
-        firstAppends.run();
+        // A mirror's log follows the source, and has only the source's epochs.
+        LogEnd epochStart = state.mirror().isMirror() ? log.end() : openEpoch(state, firstAppends);
         highWatermark.locate(log.positionOf(highWatermark.offset()));
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);
         provedBefore.forEach((id, offset) ->
                 role.inherit(id, located(Math.min(offset, epochStart.offset()), epochStart)));
         leader = role;
         return role.onLocalEnd(countedEnd());
+    }
+
+    private LogEnd openEpoch(PartitionState state, Runnable firstAppends) {
+        LogEnd epochStart = log.becomeLeader(state.leaderEpoch());
+        if (isInGap(epochStart)) {
+            // Followers advance by batches only, and must get here to join the in-sync set.
+            log.appendAsLeader(Placeholder.unassigned().bytes(), state.leaderEpoch());
+        }
+        firstAppends.run();
+        if (state.mirror().isSwitched()) {
+            CopiedTransactions.abort(log, state, epochStart);
+        }
+        return epochStart;
     }
 
     private boolean isInGap(LogEnd end) {

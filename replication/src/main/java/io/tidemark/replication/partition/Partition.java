@@ -131,12 +131,21 @@ public final class Partition {
 
     /** For tiered storage. Not part of the API. */
     public TierEvents tierEvents() {
-        return new TierEvents(log, replica, new TierEvents.Lock() {
+        return new TierEvents(log, replica, cuttingLock());
+    }
+
+    /** For a link. Not part of the API. */
+    public MirrorEvents mirrorEvents() {
+        return new MirrorEvents(replica, appends, cuttingLock());
+    }
+
+    private ReplicaLock cuttingLock() {
+        return new ReplicaLock() {
             @Override
             public <T> T call(Supplier<T> step) {
                 return cutting(() -> locked(step));
             }
-        });
+        };
     }
 
     /** For the replica's fetcher. Not part of the API. */
@@ -166,7 +175,8 @@ public final class Partition {
     public Became become(PartitionState state, long nowNs) {
         Invariant.check(state.topicId().equals(topicId()), () -> "state of another topic for " + partition());
         long brokerEpoch = localBrokerEpoch.getAsLong();
-        Became became = locked(() -> replica.become(state, replica.now(nowNs, brokerEpoch)));
+        Supplier<Became> step = () -> locked(() -> replica.become(state, replica.now(nowNs, brokerEpoch)));
+        Became became = state.mirror().isMirror() ? cutting(step) : step.get();
         if (countsForcedEnds && became.change() == Change.FOLLOWER) {
             // The first fetch acknowledges the whole log, and a former leader may not have flushed all of it.
             log.force();
@@ -435,11 +445,14 @@ public final class Partition {
         return locked(() -> {
             LocalReplicaState.Published now = replica.published();
             ErrorCode error = Fencing.client(now.view(), now.idleError(), Fencing.ANY_EPOCH);
-            return error == ErrorCode.NONE
+            boolean isMirror = error == ErrorCode.NONE && now.isMirror();
+            return error == ErrorCode.NONE && !isMirror
                     ? replica.deleteRecords(beforeOffset, validateOnly)
                     : new RecordDeletion.Refused(
-                            error,
-                            Fencing.message(error, partition()),
+                            isMirror ? ErrorCode.POLICY_VIOLATION : error,
+                            isMirror
+                                    ? partition() + " is a mirror: trim its source"
+                                    : Fencing.message(error, partition()),
                             tier().logStartOffset(),
                             -1,
                             Fencing.otherLeader(now.view(), localBrokerId),

@@ -16,12 +16,7 @@ import java.util.function.Supplier;
 public final class TierEvents {
     private final Log log;
     private final LocalReplicaState replica;
-    private final Lock lock;
-
-    /** The partition's lock. */
-    interface Lock {
-        <T> T call(Supplier<T> step);
-    }
+    private final ReplicaLock lock;
 
     /**
      * What an opening did.
@@ -30,7 +25,7 @@ public final class TierEvents {
      */
     public record Opened(String contradiction, Advance advance) {}
 
-    TierEvents(Log log, LocalReplicaState replica, Lock lock) {
+    TierEvents(Log log, LocalReplicaState replica, ReplicaLock lock) {
         this.log = log;
         this.replica = replica;
         this.lock = lock;

@@ -1,5 +1,6 @@
 package io.tidemark.replication.throttle;
 
+import io.tidemark.replication.internal.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /**

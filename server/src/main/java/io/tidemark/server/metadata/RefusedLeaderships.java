@@ -90,6 +90,7 @@ public final class RefusedLeaderships {
                 state.effectiveMinIsr(),
                 state.controllerEpoch(),
                 state.movement(),
-                state.tier());
+                state.tier(),
+                state.mirror());
     }
 }

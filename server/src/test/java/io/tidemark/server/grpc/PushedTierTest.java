@@ -6,6 +6,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierState;
@@ -37,7 +38,8 @@ final class PushedTierTest {
                 1,
                 1,
                 Movement.NONE,
-                tier);
+                tier,
+                MirrorState.NONE);
         Endpoint address = new Endpoint("broker", 1);
         BrokerRegistration broker = new BrokerRegistration(1, 1, 1, address, address, address, "", List.of("d"), -1)
                 .withStore(tier.isTiered());

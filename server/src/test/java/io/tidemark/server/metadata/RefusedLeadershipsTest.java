@@ -13,6 +13,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierState;
@@ -103,7 +104,8 @@ final class RefusedLeadershipsTest {
                 1,
                 1,
                 Movement.NONE,
-                tier);
+                tier,
+                MirrorState.NONE);
         TopicState topic = new TopicState(NAME.topic(), TOPIC_ID, new TreeMap<>(), new TreeMap<>(Map.of(0, state)));
         ClusterUpdate update = new ClusterUpdate(false, new TreeMap<>(), 1, List.of(topic), List.of());
         metadata.apply(update, 1);

@@ -8,6 +8,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.StorageFormat;
@@ -104,7 +105,8 @@ public final class StateMapper {
                 wire.hasTier()
                         ? new TierState(
                                 wire.getTier().getGeneration(), wire.getTier().getLossEpoch())
-                        : TierState.NONE);
+                        : TierState.NONE,
+                MirrorState.NONE);
     }
 
     private static Movement fromWire(io.tidemark.wire.internal.v1.Movement wire) {

@@ -1,4 +1,4 @@
-package io.tidemark.replication.throttle;
+package io.tidemark.replication.internal;
 
 import java.util.concurrent.TimeUnit;
 
@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A new bucket is empty and without debt. One that was not used saves up no more than {@link #BURST_NS} of its rate.
  */
-final class TokenBucket {
+public final class TokenBucket {
     /** Long enough to make up for a late timer and the way to a peer, and no burst that anyone would notice. */
-    static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    public static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -31,7 +31,7 @@ final class TokenBucket {
     private long paidUntilNs;
     private long shutNs;
 
-    TokenBucket(long bytesPerSecond, long nowNs) {
+    public TokenBucket(long bytesPerSecond, long nowNs) {
         this.bytesPerSecond = checked(bytesPerSecond);
         this.paidUntilNs = nowNs;
     }
@@ -43,27 +43,27 @@ final class TokenBucket {
         return bytesPerSecond;
     }
 
-    long bytesPerSecond() {
+    public long bytesPerSecond() {
         return bytesPerSecond;
     }
 
     /** Whether anything may pass once {@code underWayBytes} have passed that were not taken yet. */
-    boolean isOpen(long nowNs, long underWayBytes) {
+    public boolean isOpen(long nowNs, long underWayBytes) {
         return after(nowNs, underWayBytes) - nowNs <= 0;
     }
 
     /** The bytes pass, whether there was room for them or not. */
-    void take(long bytes, long nowNs) {
+    public void take(long bytes, long nowNs) {
         moveTo(after(nowNs, bytes), nowNs);
     }
 
     /** When it is open next if nothing passes meanwhile; a moment that has passed if it is open. */
-    long opensAtNs() {
+    public long opensAtNs() {
         return paidUntilNs;
     }
 
     /** Another rate from now on. */
-    void rate(long newBytesPerSecond, long nowNs) {
+    public void rate(long newBytesPerSecond, long nowNs) {
         checked(newBytesPerSecond);
         long debtNs = paidUntilNs - nowNs;
         if (debtNs > 0) {
@@ -74,12 +74,12 @@ final class TokenBucket {
     }
 
     /** What may pass at once without more than a burst's debt; at least 1. */
-    int chunkBytes() {
+    public int chunkBytes() {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, bytesPerSecond / NS_PER_SECOND * BURST_NS));
     }
 
     /** For how long it has been shut so far, what it is known to be yet included. */
-    long shutNs() {
+    public long shutNs() {
         return shutNs;
     }
 

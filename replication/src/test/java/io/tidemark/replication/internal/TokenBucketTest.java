@@ -1,4 +1,4 @@
-package io.tidemark.replication.throttle;
+package io.tidemark.replication.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,48 @@
+package io.tidemark.replication.partition;
+
+import io.tidemark.core.log.Log;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * What a link does to the leader of a mirror. Thread-safe. Each call has no effect unless the replica leads in that epoch, and the caller
+ * signals the waiting requests afterwards. Not part of the API.
+ */
+public final class MirrorEvents {
+    private final LocalReplicaState replica;
+    private final LeaderAppends appends;
+    private final ReplicaLock lock;
+
+    MirrorEvents(LocalReplicaState replica, LeaderAppends appends, ReplicaLock lock) {
+        this.replica = replica;
+        this.appends = appends;
+        this.lock = lock;
+    }
+
+    /** Appends the source's batches as {@link Log#appendAsFollower} does. */
+    public LeaderAppend append(int leaderEpoch, ByteBuffer batches) {
+        return appends.copied(batches, leaderEpoch);
+    }
+
+    /** Deletes the committed records below the offset. */
+    public void trim(int leaderEpoch, long offset) {
+        var unused = asLeader(
+                leaderEpoch,
+                role -> replica.deleteRecords(
+                        Math.min(offset, replica.published().view().highWatermark()), false));
+    }
+
+    /** The followers that have fetched in this epoch, and so have carried out its reset. */
+    public Set<Integer> followersInEpoch(int leaderEpoch) {
+        return asLeader(leaderEpoch, role -> role.provedOffsets().keySet()).orElseGet(TreeSet::new);
+    }
+
+    private <T> Optional<T> asLeader(int leaderEpoch, Function<LeaderRole, T> step) {
+        return lock.call(() -> Optional.ofNullable(replica.leader())
+                .filter(role -> role.leaderEpoch() == leaderEpoch)
+                .map(step));
+    }
+}
