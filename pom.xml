@@ -18,6 +18,7 @@
     <module>coordination</module>
     <module>client</module>
     <module>kafka-wire</module>
+    <module>mirror</module>
     <module>groups</module>
     <module>transactions</module>
     <module>server</module>
@@ -323,6 +324,11 @@
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>transactions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>mirror</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

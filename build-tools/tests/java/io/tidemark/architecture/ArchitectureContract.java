@@ -107,6 +107,7 @@ public abstract class ArchitectureContract {
                                 "io.tidemark.core..",
                                 "io.tidemark.replication..",
                                 "io.tidemark.tiering..",
+                                "io.tidemark.mirror..",
                                 "io.tidemark.coordination..",
                                 "io.tidemark.server..")
                         .and(not(interrupters())))

@@ -20,6 +20,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.core..",
             "io.tidemark.replication..",
             "io.tidemark.tiering..",
+            "io.tidemark.mirror..",
             "io.tidemark.coordination..",
             "io.tidemark.groups..",
             "io.tidemark.txn..",

@@ -38,6 +38,7 @@ public final class BrokerAssembly {
     private final ClockMonitor clockMonitor;
     private final Replicas replicas;
     private final Tiering tiering;
+    private final Mirroring mirroring;
     private final Groups groups;
     private final Transactions transactions;
     private final ControllerCommands commands;
@@ -65,6 +66,7 @@ public final class BrokerAssembly {
         clockMonitor = steps.start("clock monitor", this::monitorClock, ClockMonitor::close);
         replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
         tiering = steps.start("tiered storage", this::startTiering, Tiering::close);
+        mirroring = steps.start("mirrors", () -> new Mirroring(context, replication(), peers), Mirroring::close);
         groups = steps.start(
                 "group coordinator", () -> new Groups(context, replicas, peers, missingTopics), Groups::close);
         transactions = steps.start(
@@ -89,15 +91,19 @@ public final class BrokerAssembly {
                 "housekeeping", () -> DiskSpaceMonitor.start(context, logs, replicas), DiskSpaceMonitor::close);
         steps.startAsync("log cleaner", () -> new Cleaner(context, logs), Cleaner::stop);
 
-        producerIds = new ProducerIds(
+        producerIds = newProducerIds();
+        peerFailures = new PeerFailureListener(
+                peers.probe(), environment.scheduler(), environment.clock(), context.metadata());
+        watchdog = new HealthWatchdog(context, readiness);
+    }
+
+    private ProducerIds newProducerIds() {
+        return new ProducerIds(
                 commands.loop(),
                 peers.controller(),
                 epoch::current,
                 MAX_PRODUCER_ID_WAITERS,
                 logs.restores()::gotProducerIds);
-        peerFailures = new PeerFailureListener(
-                peers.probe(), environment.scheduler(), environment.clock(), context.metadata());
-        watchdog = new HealthWatchdog(context, readiness);
     }
 
     private Tiering startTiering() {
@@ -230,6 +236,10 @@ public final class BrokerAssembly {
 
     public Tiering tiering() {
         return tiering;
+    }
+
+    public Mirroring mirroring() {
+        return mirroring;
     }
 
     public ProducerIds producerIds() {

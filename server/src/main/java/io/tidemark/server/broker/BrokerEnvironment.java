@@ -9,6 +9,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.runtime.TaskFailureHandler;
 import io.tidemark.core.runtime.internal.ThreadCounts;
+import io.tidemark.mirror.MirrorSettings;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
@@ -81,6 +82,11 @@ public interface BrokerEnvironment {
     /** As configured. The simulator has smaller parts and shorter times than a configuration file may set. */
     default TierSettings tierSettings() {
         return TierSettings.DEFAULTS;
+    }
+
+    /** The simulator has smaller buffers and shorter times. */
+    default MirrorSettings mirrorSettings() {
+        return MirrorSettings.of(threadCounts());
     }
 
     BootId bootId();

@@ -6,12 +6,14 @@ import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
+import io.tidemark.mirror.source.Sources;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.TopicAdoption;
+import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
@@ -63,6 +65,14 @@ public interface Transport {
         void movePartitions(List<PartitionTarget> targets, BiConsumer<ErrorCode, String> callback);
 
         SurveyPeers surveys();
+
+        /** The sources of links. */
+        default Sources sources() {
+            return Sources.NONE;
+        }
+
+        /** Sends them to the controller once; a leader repeats what has had no effect. */
+        default void reportMirrors(List<MirrorReport> reports) {}
 
         /** The controller has changed; null while none is known. */
         void controllerIs(@Nullable Controller controller);

@@ -9,6 +9,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.PersistentSortedMap;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -90,6 +91,11 @@ public record ClusterView(
                 told,
                 names,
                 Math.max(format, update.format()));
+    }
+
+    /** By name. */
+    public SortedMap<String, MirrorLink> links() {
+        return Collections.emptySortedMap();
     }
 
     /** The topic that has the id. */

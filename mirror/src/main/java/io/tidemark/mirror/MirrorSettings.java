@@ -1,0 +1,36 @@
+package io.tidemark.mirror;
+
+import io.tidemark.core.runtime.internal.ThreadCounts;
+import java.time.Duration;
+
+/**
+ * How a broker copies.
+ *
+ * @param lanes threads that copy; each has a connection to every broker of a source
+ * @param laneBytes the responses that one lane asks a source for at a time, together
+ * @param uncommittedBytes a mirror waits for its followers while it has this many above its high watermark
+ */
+public record MirrorSettings(int lanes, int laneBytes, long uncommittedBytes, Times times) {
+    private static final int MAX_LANES = 8;
+
+    /**
+     * @param tick how often statuses are renewed, and reports and trims are due
+     * @param maxWait of a fetch
+     * @param longestPause after failures
+     * @param patience for how long a source must repeat what may be stale, such as that a topic is gone, before a mirror stops
+     * @param timeout of a call to a source, beyond its wait
+     */
+    public record Times(Duration tick, Duration maxWait, Duration longestPause, Duration patience, Duration timeout) {
+        public static final Times DEFAULTS = new Times(
+                Duration.ofMillis(250),
+                Duration.ofMillis(500),
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(30));
+    }
+
+    /** The defaults for a broker with these threads. */
+    public static MirrorSettings of(ThreadCounts threads) {
+        return new MirrorSettings(Math.min(MAX_LANES, threads.background()), 32 << 20, 16 << 20, Times.DEFAULTS);
+    }
+}

@@ -1,0 +1,255 @@
+package io.tidemark.mirror.copy;
+
+import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.mirror.MirrorSettings;
+import io.tidemark.mirror.copy.PartitionCopy.Step;
+import io.tidemark.mirror.source.OffsetQueries;
+import io.tidemark.mirror.source.SourceConnection;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.model.Isolation;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Cancellable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to a broker of the source, with the mirrors that it leads. One call is outstanding at a time: the checks that are due, then
+ * a fetch. The first failure ends it. Confined to its lane.
+ */
+final class Fetcher {
+    /** While a mirror waits for its followers or the throttle, no fetch waits longer. */
+    private static final Duration SHORT_WAIT = Duration.ofMillis(5);
+
+    private final LinkCopier link;
+    private final FetchSession session = new FetchSession();
+
+    /** Those that have last got records are last, so that a full response starves none. */
+    private final Map<TopicPartition, MirroredReplica> replicas = new LinkedHashMap<>();
+
+    private @Nullable SourceConnection connection;
+    private Cancellable timer = () -> {};
+    private boolean isCalling;
+    private boolean hasChecked;
+    private boolean isClosed;
+
+    Fetcher(LinkCopier link, int brokerId) {
+        this.link = link;
+        call(link.source().open(brokerId), opened -> connection = opened);
+    }
+
+    void add(MirroredReplica replica) {
+        replicas.put(replica.name(), replica);
+        if (!isCalling) {
+            nextAfter(Duration.ZERO);
+        }
+    }
+
+    boolean isEmpty() {
+        return replicas.isEmpty();
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void close() {
+        isClosed = true;
+        timer.cancel();
+        if (connection != null) {
+            connection.close();
+        }
+    }
+
+    private void nextAfter(Duration delay) {
+        timer.cancel();
+        timer = link.loop().schedule(delay, this::next);
+    }
+
+    private void next() {
+        if (isCalling || isClosed) {
+            return;
+        }
+        long nowNs = link.nowNs();
+        List<MirroredReplica> ready = new ArrayList<>();
+        for (Iterator<MirroredReplica> all = replicas.values().iterator(); all.hasNext(); ) {
+            MirroredReplica replica = all.next();
+            Step step = replica.copy().step();
+            if (replica.isOver() || step == Step.LOCATE || step == Step.REPORT) {
+                all.remove();
+                link.locate(replica);
+            } else if (replica.blocker().isEmpty()) {
+                ready.add(replica);
+            }
+        }
+        if (ready.isEmpty() || link.isPaused()) {
+            nextAfter(link.settings().times().tick());
+        } else if (hasChecked || !check(ready, nowNs)) {
+            hasChecked = false;
+            fetch(ready, nowNs);
+        }
+    }
+
+    /** Returns whether a check was due. A fetch follows each round of them, so that no mirror's checks starve the others. */
+    private boolean check(List<MirroredReplica> ready, long nowNs) {
+        SortedMap<TopicPartition, OffsetQueries.EpochQuery> epochs = new TreeMap<>();
+        boolean checksStart = false;
+        for (MirroredReplica replica : ready) {
+            PartitionCopy copy = replica.copy();
+            if (!replica.waitsForFollowers()) {
+                copy.checkAfterPause(nowNs);
+            }
+            if (copy.step() == Step.CHECK_EPOCH || copy.step() == Step.FILL_GAP) {
+                epochs.put(replica.name(), copy.epochQuery(replica.local()));
+            }
+            checksStart |= copy.step() == Step.CHECK_START;
+        }
+        if (!epochs.isEmpty()) {
+            Map<TopicPartition, MirroredReplica> asked = asked(epochs.keySet());
+            call(queries().epochEnds(epochs), found -> {
+                deliver(asked, found, (replica, end) -> replica.onEpochEnd(end, link.nowNs()));
+                checkStarts();
+            });
+        } else if (checksStart) {
+            checkStarts();
+        }
+        return isCalling;
+    }
+
+    private void checkStarts() {
+        hasChecked = true;
+        SortedMap<TopicPartition, Integer> epochs = new TreeMap<>();
+        replicas.forEach((name, replica) -> {
+            if (replica.copy().step() == Step.CHECK_START) {
+                epochs.put(name, replica.copy().leader().epoch());
+            }
+        });
+        if (!epochs.isEmpty()) {
+            Map<TopicPartition, MirroredReplica> asked = asked(epochs.keySet());
+            call(
+                    queries().offsets(epochs, OffsetQueries.EARLIEST, Isolation.READ_UNCOMMITTED),
+                    found -> deliver(
+                            asked,
+                            found,
+                            (replica, start) -> replica.copy().onLogStart(start, replica.local(), link.nowNs())));
+        }
+    }
+
+    private void fetch(List<MirroredReplica> ready, long nowNs) {
+        int share = link.responseBytes();
+        int maxBytes = Math.min(share, link.allowance(nowNs));
+        Map<TopicPartition, FetchSession.Entry> wanted = new LinkedHashMap<>();
+        for (MirroredReplica replica : ready) {
+            PartitionCopy copy = replica.copy();
+            if (maxBytes > 0 && copy.step() == Step.FETCH && !replica.waitsForFollowers()) {
+                wanted.put(
+                        replica.name(),
+                        new FetchSession.Entry(
+                                copy.fetchId(), copy.leader().epoch(), copy.fetchOffset(replica.local()), share));
+            }
+        }
+        if (wanted.isEmpty()) {
+            boolean hasChecks =
+                    ready.stream().anyMatch(replica -> replica.copy().step() != Step.FETCH);
+            nextAfter(hasChecks ? Duration.ZERO : SHORT_WAIT);
+            return;
+        }
+        MirrorSettings.Times times = link.settings().times();
+        Duration wait = wanted.size() < ready.size() ? SHORT_WAIT : times.maxWait();
+        SourceConnection open = Objects.requireNonNull(connection);
+        FetchSession.Call next = session.next(wanted, open.version(FetchMessages.API), (int) wait.toMillis(), maxBytes);
+        Map<TopicPartition, MirroredReplica> asked = asked(wanted.keySet());
+        call(
+                open.call(
+                                FetchMessages.API,
+                                next.version(),
+                                next.request(),
+                                times.timeout().plus(wait))
+                        .thenApply(session::onResponse),
+                results -> onFetched(asked, results, nowNs));
+    }
+
+    private void onFetched(Map<TopicPartition, MirroredReplica> asked, FetchSession.Results results, long askedNs) {
+        long nowNs = link.nowNs();
+        if (results.isIncremental()) {
+            asked.forEach((name, replica) -> {
+                if (!results.partitions().containsKey(name)) {
+                    replica.copy().onUnchanged(askedNs, nowNs);
+                }
+            });
+        }
+        deliver(asked, results.partitions(), (replica, result) -> {
+            link.onFetched(result.records().remaining(), nowNs);
+            replica.onFetched(result, askedNs, nowNs);
+            if (result.hasRecords() && replicas.remove(replica.name(), replica)) {
+                replicas.put(replica.name(), replica);
+            }
+        });
+    }
+
+    /** The next leadership of a partition must not get the response to its predecessor's call. */
+    private Map<TopicPartition, MirroredReplica> asked(Set<TopicPartition> names) {
+        Map<TopicPartition, MirroredReplica> asked = new LinkedHashMap<>();
+        names.forEach(name -> asked.put(name, replicas.get(name)));
+        return asked;
+    }
+
+    private static <T> void deliver(
+            Map<TopicPartition, MirroredReplica> asked,
+            Map<TopicPartition, T> results,
+            BiConsumer<MirroredReplica, T> step) {
+        results.forEach((name, result) -> {
+            MirroredReplica replica = Objects.requireNonNull(asked.get(name));
+            if (replica.leads()) {
+                replica.guarded(() -> step.accept(replica, result));
+            }
+        });
+    }
+
+    private OffsetQueries queries() {
+        return new OffsetQueries(link.source(), Objects.requireNonNull(connection));
+    }
+
+    private <T> void call(CompletableFuture<T> response, Consumer<T> onResponse) {
+        isCalling = true;
+        SourceException.settle(
+                response,
+                link.loop(),
+                value -> {
+                    isCalling = false;
+                    if (!isClosed) {
+                        onResponse.accept(value);
+                        next();
+                    } else if (value instanceof SourceConnection late) {
+                        late.close();
+                    }
+                },
+                this::onFailure);
+    }
+
+    private void onFailure(SourceException failure) {
+        if (isClosed) {
+            return;
+        }
+        close();
+        long nowNs = link.nowNs();
+        for (MirroredReplica replica : replicas.values()) {
+            if (replica.copy().step() != Step.REPORT && replica.copy().step() != Step.LOCATE) {
+                replica.copy().retry(failure.getMessage(), nowNs);
+            }
+            link.locate(replica);
+        }
+        replicas.clear();
+    }
+}

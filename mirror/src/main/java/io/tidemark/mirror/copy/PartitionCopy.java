@@ -1,0 +1,404 @@
+package io.tidemark.mirror.copy;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.mirror.MirrorSettings;
+import io.tidemark.mirror.source.OffsetQueries.EpochQuery;
+import io.tidemark.mirror.source.OffsetQueries.Found;
+import io.tidemark.mirror.source.SourceMetadata;
+import io.tidemark.mirror.source.SourceMetadata.Leader;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorReport;
+import io.tidemark.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader of one mirror asks the source next, and what it makes of the responses. Pure; not thread-safe.
+ *
+ * <pre>
+ * LOCATE        the source's leader and epoch; is it still the same topic?
+ * CHECK_EPOCH   does the source have our last epoch up to our end?
+ * CHECK_START   does its log begin at or below our end?
+ * FETCH         at first from our last batch, which must be the source's
+ * FILL_GAP      the epochs of offsets that were compacted away
+ * REPORT        only the controller can go on, in a new leader epoch
+ * </pre>
+ *
+ * <p>Every error leads back to LOCATE. Nothing is deleted, and no mirror stopped, for what only one response has said.
+ */
+final class PartitionCopy {
+    /** Leaves room for the epochs of a cluster's life. */
+    private static final int HIGHEST_SOURCE_EPOCH = 2_000_000_000;
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+
+    /** Of what may be stale; they come from different brokers. */
+    private static final int STALE_SIGHTINGS = 5;
+
+    private final TopicPartition partition;
+    private final int leaderEpoch;
+    private final UUID topicId;
+    private final MirrorSettings.Times times;
+    private final Lag lag = new Lag();
+    private Step step = Step.LOCATE;
+    private Leader leader = new Leader(-1, -1);
+    private boolean hasId;
+    private long dueNs;
+    private long pauseNs;
+    private long fetchedNs;
+    private String reason = "the source has not responded yet";
+    private @Nullable Suspicion suspicion;
+    private MirrorReport.@Nullable Request report;
+    private long lastEpochEnd;
+    private long claimedStart = -1;
+    private long sourceStart;
+    private boolean rereadsLast;
+    private Set<Fingerprint> unconfirmed = Collections.emptySet();
+    private @Nullable Gap gap;
+
+    enum Step {
+        LOCATE,
+        CHECK_EPOCH,
+        CHECK_START,
+        FETCH,
+        FILL_GAP,
+        REPORT
+    }
+
+    /**
+     * The mirror's log.
+     *
+     * @param lastEpoch of its last batch, even if that is deleted; else -1
+     */
+    record Local(long startOffset, long endOffset, int lastEpoch) {}
+
+    private record Suspicion(Step step, String reason, long sinceNs, int sightings) {}
+
+    PartitionCopy(TopicPartition partition, int leaderEpoch, UUID topicId, MirrorSettings.Times times, long nowNs) {
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+        this.topicId = topicId;
+        this.times = times;
+        this.dueNs = nowNs;
+    }
+
+    Step step() {
+        return step;
+    }
+
+    /** When to locate it. */
+    long dueNs() {
+        return dueNs;
+    }
+
+    /** Whether it has failed more than once since it last made progress. */
+    boolean keepsFailing() {
+        return pauseNs > FIRST_PAUSE.toNanos();
+    }
+
+    Leader leader() {
+        return leader;
+    }
+
+    /** All zeros if it is fetched by name. */
+    UUID fetchId() {
+        return hasId ? topicId : Absent.TOPIC_ID;
+    }
+
+    /** Empty while it makes progress. */
+    String reason() {
+        return reason;
+    }
+
+    Lag lag() {
+        return lag;
+    }
+
+    /** The source has deleted the records below it. */
+    long sourceStart() {
+        return sourceStart;
+    }
+
+    Optional<MirrorReport.Request> report() {
+        return Optional.ofNullable(report);
+    }
+
+    void onMetadata(SourceMetadata metadata, Local local, long nowNs) {
+        SourceMetadata.Topic topic = metadata.topics().get(partition.topic());
+        KafkaError error = topic == null ? KafkaError.UNKNOWN_SERVER_ERROR : topic.error();
+        if (error == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+            suspectUnlessStale("the topic was deleted at the source", nowNs);
+        } else if (topic == null || error != KafkaError.NONE) {
+            onError(error, nowNs);
+        } else if (isKnown(topicId) && isKnown(topic.id()) && !topic.id().equals(topicId)) {
+            suspectUnlessStale("the topic was created anew at the source", nowNs);
+        } else if (!topic.partitions().containsKey(partition.partition())) {
+            suspectUnlessStale("the source's topic no longer has this partition", nowNs);
+        } else {
+            hasId = isKnown(topicId) && isKnown(topic.id());
+            metadata.leader(partition)
+                    .ifPresentOrElse(
+                            found -> onLeader(found, local, nowNs),
+                            () -> retry("the partition has no leader at the source", nowNs));
+        }
+    }
+
+    private void onLeader(Leader found, Local local, long nowNs) {
+        if (found.epoch() < local.lastEpoch()) {
+            suspectUnlessStale(
+                    "the source's leader epoch is below the " + local.lastEpoch()
+                            + " of the last batch: the topic was created anew, or the source restored",
+                    nowNs);
+        } else if (found.epoch() > HIGHEST_SOURCE_EPOCH) {
+            suspect("the source's leader epoch is above " + HIGHEST_SOURCE_EPOCH, nowNs);
+        } else if (found.epoch() >= leaderEpoch) {
+            if (sight("the controller has to raise the leader epoch above the source's " + found.epoch(), nowNs) > 1) {
+                ask(new MirrorReport.RaiseEpoch(found.epoch() + 1));
+            }
+        } else {
+            leader = found;
+            pass(Step.CHECK_EPOCH);
+        }
+    }
+
+    /** In the steps CHECK_EPOCH and FILL_GAP. */
+    EpochQuery epochQuery(Local local) {
+        int own = local.lastEpoch() < 0 ? leader.epoch() : local.lastEpoch();
+        return new EpochQuery(leader.epoch(), gap == null ? own : gap.question());
+    }
+
+    /** @return placeholders to append; mostly none */
+    ByteBuffer onEpochEnd(Found found, Local local, long nowNs) {
+        Gap open = gap;
+        if (found.error() != KafkaError.NONE) {
+            onError(found.error(), nowNs);
+        } else if (open == null) {
+            checkEpoch(found, local, nowNs);
+        } else {
+            open.onEpochEnd(found.epoch(), found.offset());
+            if (open.isFilled()) {
+                gap = null;
+                step = Step.FETCH;
+                return BatchScreen.joined(open.placeholders());
+            }
+        }
+        return ByteBuffer.allocate(0);
+    }
+
+    private void checkEpoch(Found found, Local local, long nowNs) {
+        boolean isKnown = found.offset() >= 0;
+        boolean isShort = isKnown && found.offset() < local.endOffset();
+        if (local.lastEpoch() < 0 && isShort) {
+            // A deposed leader may be behind.
+            suspectUnlessStale("the source's log ends below offset " + local.endOffset(), nowNs);
+        } else if (isShort) {
+            suspect(
+                    "the source was truncated: it has leader epoch " + local.lastEpoch() + " up to offset "
+                            + found.offset() + " at most, and this mirror up to " + local.endOffset(),
+                    nowNs);
+        } else if (isKnown && found.epoch() < local.lastEpoch()) {
+            suspect("the source was truncated: it has no batch of leader epoch " + local.lastEpoch(), nowNs);
+        } else {
+            boolean hasEnded = isKnown && local.lastEpoch() >= 0 && local.lastEpoch() < leader.epoch();
+            lastEpochEnd = hasEnded ? found.offset() : Long.MAX_VALUE;
+            rereadsLast = true;
+            pass(Step.CHECK_START);
+        }
+    }
+
+    void onLogStart(Found found, Local local, long nowNs) {
+        if (found.error() != KafkaError.NONE || found.offset() < 0) {
+            onError(found.error() == KafkaError.NONE ? KafkaError.OFFSET_NOT_AVAILABLE : found.error(), nowNs);
+            return;
+        }
+        long agreed = Math.min(found.offset(), claimedStart);
+        claimedStart = found.offset();
+        if (agreed > local.endOffset()) {
+            ask(new MirrorReport.StartAt(agreed, local.lastEpoch() < 0 ? 0 : agreed - local.endOffset()));
+        } else if (found.offset() > local.endOffset()) {
+            // By way of the metadata, since this was asked by name, and may be of a topic that was created anew.
+            retry("the source's log starts at offset " + found.offset() + ", above this mirror's end", nowNs);
+        } else {
+            sourceStart = Math.max(sourceStart, agreed);
+            rereadsLast &= local.endOffset() > Math.max(found.offset(), local.startOffset());
+            fetchedNs = nowNs;
+            step = Step.FETCH;
+        }
+    }
+
+    /** Before each fetch. Without an id, only the checks show a topic that was created anew during a long pause. */
+    void checkAfterPause(long nowNs) {
+        if (step == Step.FETCH
+                && !hasId
+                && nowNs - fetchedNs
+                        > times.longestPause().plus(times.maxWait()).toNanos()) {
+            step = Step.CHECK_EPOCH;
+        }
+    }
+
+    long fetchOffset(Local local) {
+        return local.endOffset() - (rereadsLast ? 1 : 0);
+    }
+
+    /** Whether the next response is compared with the log's last batch. */
+    boolean rereadsLast() {
+        return rereadsLast;
+    }
+
+    /** An incremental response has left the partition out. */
+    void onUnchanged(long askedNs, long nowNs) {
+        lag.onUnchanged(askedNs);
+        fetchedNs = nowNs;
+    }
+
+    /**
+     * @param last the log's last batch, if it is read again and no cleaner has rewritten it
+     * @param mayHaveMissed as in {@link BatchScreen.Facts}
+     * @return the batches to append; may be empty
+     */
+    ByteBuffer onFetched(
+            FetchMessages.PartitionResult result,
+            Local local,
+            @Nullable Fingerprint last,
+            boolean mayHaveMissed,
+            long askedNs,
+            long nowNs) {
+        if (result.errorCode() != KafkaError.NONE) {
+            onFetchError(result.errorCode(), local, nowNs);
+            return ByteBuffer.allocate(0);
+        }
+        fetchedNs = nowNs;
+        if (result.highWatermark() >= 0) {
+            lag.onSourceEnd(result.highWatermark(), askedNs);
+        }
+        BatchScreen.Screened screened = BatchScreen.screen(
+                result.records(),
+                new BatchScreen.Facts(
+                        new BatchScreen.Ends(local.endOffset(), local.lastEpoch(), lastEpochEnd, leader.epoch()),
+                        local.startOffset() == local.endOffset(),
+                        last,
+                        unconfirmed,
+                        mayHaveMissed,
+                        suspicion != null));
+        if (screened.obstacle() != null && !screened.batches().hasRemaining()) {
+            suspect(screened.obstacle(), nowNs);
+        } else {
+            onScreened(screened, result, local);
+        }
+        return screened.batches();
+    }
+
+    private void onScreened(BatchScreen.Screened screened, FetchMessages.PartitionResult result, Local local) {
+        unconfirmed = screened.unconfirmed();
+        gap = screened.gap();
+        boolean takes = screened.batches().hasRemaining() || gap != null;
+        rereadsLast &= !takes && !hasWholeBatch(result.records());
+        if (takes) {
+            // The first of them was either below it, or is confirmed.
+            lastEpochEnd = local.endOffset() >= lastEpochEnd ? Long.MAX_VALUE : lastEpochEnd;
+        } else if (!result.hasRecords() || result.highWatermark() <= local.endOffset()) {
+            onProgress();
+        }
+        if (gap != null) {
+            step = Step.FILL_GAP;
+        } else if (result.logStartOffset() > sourceStart) {
+            claimedStart = result.logStartOffset();
+            step = Step.CHECK_START;
+        }
+    }
+
+    private static boolean hasWholeBatch(ByteBuffer records) {
+        return records.remaining() >= RecordBatch.HEADER_BYTES
+                && records.getInt(records.position() + RecordBatch.LENGTH_AT)
+                        <= records.remaining() - RecordBatch.ENTRY_OVERHEAD_BYTES;
+    }
+
+    private void onFetchError(KafkaError error, Local local, long nowNs) {
+        if (error == KafkaError.OFFSET_OUT_OF_RANGE) {
+            suspectUnlessStale("the source has no offset " + local.endOffset(), nowNs);
+        } else {
+            onError(error, nowNs);
+        }
+    }
+
+    /** The log has taken what was screened. */
+    void onProgress() {
+        suspicion = null;
+        pauseNs = 0;
+        reason = "";
+    }
+
+    /** The log has refused what was screened. The next screening checks each batch, and so finds the one to blame. */
+    void onRefused(String message, long nowNs) {
+        step = Step.FETCH;
+        suspect("the source's batches are invalid: " + message, nowNs);
+    }
+
+    private void onError(KafkaError error, long nowNs) {
+        retry(
+                error == KafkaError.TOPIC_AUTHORIZATION_FAILED
+                        ? "the link's user may not read the topic at the source"
+                        : "the source responds with " + error,
+                nowNs);
+    }
+
+    /** Begins again after a pause. */
+    void retry(String why, long nowNs) {
+        step = Step.LOCATE;
+        gap = null;
+        reason = why;
+        pauseNs = Math.min(times.longestPause().toNanos(), Math.max(FIRST_PAUSE.toNanos(), 2 * pauseNs));
+        dueNs = nowNs + pauseNs;
+    }
+
+    /** Stops when it is seen twice. */
+    private void suspect(String why, long nowNs) {
+        if (sight(why, nowNs) > 1) {
+            ask(new MirrorReport.Stop(why));
+        }
+    }
+
+    /** Stops when it has lasted: a broker that is behind its cluster says the same for a while. */
+    private void suspectUnlessStale(String why, long nowNs) {
+        if (sight(why, nowNs) >= STALE_SIGHTINGS
+                && nowNs - Objects.requireNonNull(suspicion).sinceNs()
+                        >= times.patience().toNanos()) {
+            ask(new MirrorReport.Stop(why));
+        }
+    }
+
+    /** Begins again, and returns how often this was seen in a row. */
+    private int sight(String why, long nowNs) {
+        Suspicion before = suspicion;
+        Suspicion now = before != null && before.reason().equals(why)
+                ? new Suspicion(step, why, before.sinceNs(), before.sightings() + 1)
+                : new Suspicion(step, why, nowNs, 1);
+        suspicion = now;
+        retry(why, nowNs);
+        return now.sightings();
+    }
+
+    private void pass(Step next) {
+        if (suspicion != null && suspicion.step() == step) {
+            suspicion = null;
+        }
+        step = next;
+    }
+
+    private void ask(MirrorReport.Request request) {
+        report = request;
+        step = Step.REPORT;
+    }
+
+    private static boolean isKnown(UUID id) {
+        return !id.equals(Absent.TOPIC_ID);
+    }
+}

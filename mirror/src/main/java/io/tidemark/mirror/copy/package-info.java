@@ -1,0 +1,2 @@
+/** Copies the batches of the mirrors that a broker leads. */
+package io.tidemark.mirror.copy;

@@ -1,0 +1,22 @@
+package io.tidemark.mirror.source;
+
+import io.tidemark.kafka.wire.Api;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** A connection to one broker of a source. Confined to the loop that it was opened for, on which its futures complete. */
+public interface SourceConnection {
+    /** The newest version that both sides have; -1 if there is none. */
+    int version(Api<?, ?> api);
+
+    /**
+     * Sends a request, after the earlier ones. The future fails with a {@link SourceException}, which also closes the connection. Record
+     * batches in the response are writable, and valid until the next call or {@link #close}.
+     */
+    <Q, R> CompletableFuture<R> call(Api<Q, R> api, int version, Q request, Duration timeout);
+
+    boolean isOpen();
+
+    /** Fails the calls that are outstanding. Idempotent. */
+    void close();
+}
