@@ -18,8 +18,7 @@ public enum TierCoverage {
     PURGES("purges"),
     NEW_GENERATIONS("tiers enabled again"),
     HUNG_STORES("failovers with a hung store"),
-    RESTORES("restores by a second cluster"),
-    DIVERGED_LEADERS("leaders behind their tier after an undetected restore of ZooKeeper");
+    RESTORES("restores by a second cluster");
 
     private final String text;
 

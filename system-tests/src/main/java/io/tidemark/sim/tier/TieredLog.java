@@ -200,7 +200,6 @@ final class TieredLog {
         }
         if (lack.isPresent() && !hasDiverged) {
             hasDiverged = true;
-            counts.add(TierCoverage.DIVERGED_LEADERS, 1);
             // What this leader commits is dropped for the tier's records once the restore is known.
             cluster.checks().countAsUnclean(partition);
         }
