@@ -40,7 +40,8 @@ final class BatchScreen {
 
     /**
      * @param isEmpty whether the log has no batch, so that its end may lie inside one
-     * @param last the log's last batch, if the response must begin with it
+     * @param rereadsLast whether the response may begin with the log's last batch
+     * @param last that batch, if it can be compared
      * @param seen what the previous response left unconfirmed; only looked up
      * @param mayHaveMissed whether the source may have compacted away tombstones or markers that were never copied
      * @param checksCrc to find the batch that the log has refused
@@ -48,6 +49,7 @@ final class BatchScreen {
     record Facts(
             Ends ends,
             boolean isEmpty,
+            boolean rereadsLast,
             @Nullable Fingerprint last,
             Set<Fingerprint> seen,
             boolean mayHaveMissed,
@@ -125,7 +127,7 @@ final class BatchScreen {
         if (at == 0 && facts.last() != null && batch.baseOffset() < end) {
             compare(batch, facts.last());
         }
-        if (obstacle != null || (at == 0 && batch.lastOffset() == end - 1)) {
+        if (obstacle != null || (at == 0 && facts.rereadsLast() && batch.lastOffset() == end - 1)) {
             return;
         }
         boolean isUsual = batch.baseOffset() == end

@@ -284,6 +284,7 @@ final class PartitionCopy {
                 new BatchScreen.Facts(
                         new BatchScreen.Ends(local.endOffset(), local.lastEpoch(), lastEpochEnd, leader.epoch()),
                         local.startOffset() == local.endOffset(),
+                        rereadsLast,
                         last,
                         unconfirmed,
                         mayHaveMissed,
@@ -300,7 +301,7 @@ final class PartitionCopy {
         unconfirmed = screened.unconfirmed();
         gap = screened.gap();
         boolean takes = screened.batches().hasRemaining() || gap != null;
-        rereadsLast &= !takes && !hasWholeBatch(result.records());
+        rereadsLast &= !takes && !(hasWholeBatch(result.records()) && unconfirmed.isEmpty());
         if (takes) {
             // The first of them was either below it, or is confirmed.
             lastEpochEnd = local.endOffset() >= lastEpochEnd ? Long.MAX_VALUE : lastEpochEnd;
