@@ -1,5 +1,6 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.copy.CopyEnvironment;
 import io.tidemark.mirror.copy.MirroredReplicas;
 import io.tidemark.replication.ReplicationAssembly;
@@ -8,6 +9,7 @@ import java.util.Optional;
 /** The links of a broker, bound to its replicas, its sources and the controller. */
 public final class Mirroring {
     private final MirroredReplicas replicas;
+    private final LinkProblems problems = new LinkProblems();
 
     Mirroring(BrokerContext context, ReplicationAssembly replication, Transport.Peers peers) {
         BrokerEnvironment environment = context.environment();
@@ -30,6 +32,11 @@ public final class Mirroring {
 
     public MirroredReplicas replicas() {
         return replicas;
+    }
+
+    /** What this broker has found that it cannot copy. */
+    public LinkProblems problems() {
+        return problems;
     }
 
     void close() {
