@@ -39,5 +39,6 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldDecideWithoutDoing() {
         checkDeciders(resideInAPackage("io.tidemark.mirror.copy..")
                 .and(named("BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy")));
+        checkDeciders(resideInAPackage("io.tidemark.mirror.cutover..").and(named("Proof", "Reversal")));
     }
 }

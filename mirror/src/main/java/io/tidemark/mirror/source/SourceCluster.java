@@ -49,6 +49,16 @@ public final class SourceCluster {
         return shared(ANY).thenCompose(connection -> metadata(connection, topics));
     }
 
+    /** What one broker of the last metadata knows. */
+    public CompletableFuture<SourceMetadata> metadataAt(int brokerId, Collection<String> topics) {
+        return shared(brokerId).thenCompose(connection -> metadata(connection, topics));
+    }
+
+    /** The shared connection to the broker that gives the metadata. */
+    public CompletableFuture<SourceConnection> any() {
+        return shared(ANY);
+    }
+
     /** Calls the broker that gives the metadata. */
     public <Q, R> CompletableFuture<R> callAny(Api<Q, R> api, Q request) {
         return call(ANY, api, request);
