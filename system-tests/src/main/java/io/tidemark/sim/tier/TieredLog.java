@@ -1,5 +1,6 @@
 package io.tidemark.sim.tier;
 
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ActiveProducer;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
@@ -249,7 +250,14 @@ final class TieredLog {
                 expected.put(id, (long) batch.details().lastSequence());
             }
         }
-        for (ActiveProducer each : replica.get().log().transactions().producers()) {
+        List<ActiveProducer> producers;
+        try {
+            producers = replica.get().log().transactions().producers();
+        } catch (KafkaStorageException fenced) {
+            // Its disk has failed. The log is checked again when the next process has loaded it.
+            return;
+        }
+        for (ActiveProducer each : producers) {
             long id = each.producer().id();
             known.put(id, transactional.contains(id) ? each.openTxnFirstOffset() : each.lastSequence());
         }
