@@ -12,6 +12,7 @@ import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
 import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.log.LogCommand;
+import io.tidemark.cli.mirror.MirrorCommand;
 import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
 import io.tidemark.cli.profile.ProfileCommand;
@@ -64,6 +65,10 @@ final class Commands {
             new Entry("cluster", "Show cluster health, and upgrade the storage format.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
             new Entry("tier", "Set up, inspect and restore from tiered storage.", () -> TierCommand.class),
+            new Entry(
+                    "mirror",
+                    "Copy topics from Kafka or another Tidemark, with their offsets.",
+                    () -> MirrorCommand.class),
             new Entry("config", "Show and change settings and log levels.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
             new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),

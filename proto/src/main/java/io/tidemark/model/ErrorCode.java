@@ -74,7 +74,8 @@ public enum ErrorCode {
     TRANSACTIONAL_ID_NOT_FOUND(Outcome.FAILED),
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(Outcome.FAILED),
     UNSTABLE_OFFSET_COMMIT(Outcome.FAILED_RETRY),
-    FORMAT_TOO_OLD(Outcome.FAILED);
+    FORMAT_TOO_OLD(Outcome.FAILED),
+    SOURCE_FAILED(Outcome.FAILED);
 
     /** What an error says about the write that it answers. */
     public enum Outcome {

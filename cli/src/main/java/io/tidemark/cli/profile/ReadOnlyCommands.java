@@ -42,6 +42,7 @@ final class ReadOnlyCommands {
             "log find",
             "log index",
             "log verify",
+            "mirror status",
             "partition describe",
             "partition list",
             "perf consume",

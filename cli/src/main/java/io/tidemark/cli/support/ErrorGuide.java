@@ -306,7 +306,11 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.FORMAT_TOO_OLD,
                     "the cluster's storage format does not have the feature",
-                    "Upgrade all brokers, then run tidemark cluster upgrade-format."));
+                    "Upgrade all brokers, then run tidemark cluster upgrade-format."),
+            entry(
+                    ErrorCode.SOURCE_FAILED,
+                    "a broker cannot use the source of a link",
+                    "Check NAME.properties in mirror.sources.dir on that broker, its network to the source, and the rights of the link's user."));
 
     private ErrorGuide() {}
 

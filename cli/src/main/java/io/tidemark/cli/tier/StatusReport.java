@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Survey;
 import io.tidemark.cli.support.Units;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.BrokerReplicas;
@@ -84,8 +85,7 @@ record StatusReport(List<StoreRow> brokers, List<Row> partitions, List<BrokerTie
     /** A broker that was cut off may still take itself for a leader. */
     private record At(int broker, TopicPartition partition) {}
 
-    static StatusReport of(
-            Metadata metadata, TierSession.Survey<BrokerTier> tiers, Map<Integer, BrokerReplicas> replicas) {
+    static StatusReport of(Metadata metadata, Survey<BrokerTier> tiers, Map<Integer, BrokerReplicas> replicas) {
         Map<At, BrokerTier.Partition> led = new HashMap<>();
         tiers.responses()
                 .forEach((id, broker) ->

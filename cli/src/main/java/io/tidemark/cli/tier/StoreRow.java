@@ -2,6 +2,7 @@ package io.tidemark.cli.tier;
 
 import com.google.gson.JsonObject;
 import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Survey;
 import io.tidemark.model.tier.BrokerTier;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,7 +15,7 @@ record StoreRow(int broker, String store, String reason) {
             .text("STORE", StoreRow::store)
             .text("REASON", StoreRow::reason);
 
-    static List<StoreRow> of(TierSession.Survey<BrokerTier> survey) {
+    static List<StoreRow> of(Survey<BrokerTier> survey) {
         SortedMap<Integer, StoreRow> rows = new TreeMap<>();
         survey.responses().forEach((id, tier) -> rows.put(id, new StoreRow(id, tier.store(), tier.storeReason())));
         survey.silent().forEach((id, why) -> rows.put(id, new StoreRow(id, TierFormat.UNKNOWN, why)));

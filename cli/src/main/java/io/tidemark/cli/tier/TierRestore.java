@@ -9,6 +9,7 @@ import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.cli.support.Seconds;
+import io.tidemark.cli.support.Survey;
 import io.tidemark.client.admin.TierAdmin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
@@ -157,7 +158,7 @@ final class TierRestore implements Callable<Integer> {
                 () -> {
                     Pause.rest(POLL);
                     Metadata metadata = session.answer(session.admin().describeTopic(name));
-                    TierSession.Survey<BrokerTier> tiers = session.survey(
+                    Survey<BrokerTier> tiers = session.survey(
                             metadata, broker -> session.admin().tiers().describe(broker, name));
                     List<StatusReport.Row> rows =
                             StatusReport.of(metadata, tiers, Map.of()).partitions();

@@ -3,6 +3,7 @@ package io.tidemark.cli.tier;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Survey;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
@@ -11,12 +12,8 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.tier.StoredTopic;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param what cannot be done if one fails
  */
 record TierSession(ClusterOptions cluster, Admin admin, String what) {
-    /** The responses of the live brokers, and why the others gave none; both by broker id. */
-    record Survey<T>(SortedMap<Integer, T> responses, SortedMap<Integer, String> silent) {}
-
     /** The value of {@code --topic-id}. */
     static Optional<TopicId> topicId(@Nullable String text) {
         try {
@@ -60,25 +54,7 @@ record TierSession(ClusterOptions cluster, Admin admin, String what) {
 
     /** Asks all live brokers at once. A denial fails the command. */
     <T> Survey<T> survey(Metadata metadata, Function<Endpoint, CompletableFuture<T>> question) {
-        SortedMap<Integer, CompletableFuture<T>> asked = new TreeMap<>();
-        metadata.brokers().forEach((id, broker) -> asked.put(id, question.apply(broker.client())));
-        Survey<T> survey = new Survey<>(new TreeMap<>(), new TreeMap<>());
-        asked.forEach((id, response) -> {
-            try {
-                survey.responses().put(id, response.join());
-            } catch (CompletionException e) {
-                if (e.getCause() instanceof TidemarkException cause
-                        && cause.error().isDenial()) {
-                    throw cluster.explain(what, cause);
-                }
-                survey.silent()
-                        .put(
-                                id,
-                                String.valueOf(Objects.requireNonNullElse(e.getCause(), e)
-                                        .getMessage()));
-            }
-        });
-        return survey;
+        return Survey.of(cluster, what, metadata, question);
     }
 
     /**

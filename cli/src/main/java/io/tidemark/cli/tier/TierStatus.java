@@ -3,6 +3,7 @@ package io.tidemark.cli.tier;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.Survey;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
@@ -42,9 +43,9 @@ final class TierStatus implements Callable<Integer> {
     private int show(Admin admin) {
         TierSession session = new TierSession(cluster, admin, WHAT);
         Metadata metadata = session.answer(topic.isEmpty() ? admin.describeCluster() : admin.describeTopic(topic));
-        TierSession.Survey<BrokerTier> tiers =
+        Survey<BrokerTier> tiers =
                 session.survey(metadata, broker -> admin.tiers().describe(broker, topic));
-        TierSession.Survey<BrokerReplicas> replicas = session.survey(metadata, admin::describeReplicas);
+        Survey<BrokerReplicas> replicas = session.survey(metadata, admin::describeReplicas);
         StatusReport report = StatusReport.of(metadata, tiers, replicas.responses());
         if (!topic.isEmpty() && report.partitions().isEmpty() && report.purges().isEmpty()) {
             // Fails if the name is wrong, which is not the same as a topic that is not tiered.

@@ -7,6 +7,7 @@ import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.Survey;
 import io.tidemark.cli.support.Units;
 import io.tidemark.cli.tier.VerifyReport.Row;
 import io.tidemark.client.admin.Admin;
@@ -89,7 +90,7 @@ final class TierVerify implements Callable<Integer> {
         Admin admin = session.admin();
         Output out = output.output();
         Metadata metadata = session.answer(admin.describeCluster());
-        TierSession.Survey<BrokerReplicas> replicas = session.survey(metadata, admin::describeReplicas);
+        Survey<BrokerReplicas> replicas = session.survey(metadata, admin::describeReplicas);
         replicas.silent()
                 .forEach((broker, why) -> out.note("broker " + broker + " did not report its replicas: " + why));
         Evictions evictions = new Evictions(replicas.responses().values());

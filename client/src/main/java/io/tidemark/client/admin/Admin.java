@@ -122,6 +122,11 @@ public final class Admin implements AutoCloseable {
         return new TierAdmin(calls);
     }
 
+    /** Returns the operations that inspect links and their sources, which are usable until this client is closed. */
+    public MirrorAdmin mirrors() {
+        return new MirrorAdmin(calls);
+    }
+
     /** Returns the cluster's metadata, with all topics. */
     public CompletableFuture<Metadata> describeCluster() {
         return calls.metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.ALL));

@@ -8,6 +8,7 @@ import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.TierApi;
 import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.MirrorApis;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.grpc.ClientLimits;
 import io.tidemark.server.grpc.GrpcListeners;
@@ -21,6 +22,7 @@ import io.tidemark.server.grpc.control.AclService;
 import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.FindingService;
 import io.tidemark.server.grpc.control.LagService;
+import io.tidemark.server.grpc.control.MirrorService;
 import io.tidemark.server.grpc.control.QuotaService;
 import io.tidemark.server.grpc.control.SettingsService;
 import io.tidemark.server.grpc.control.TierService;
@@ -61,6 +63,7 @@ final class Listeners {
     private final ClientBudgets budgets;
     private final BrokerApi api;
     private final TierApi tiers;
+    private final MirrorApis mirrors;
     private final GroupMethods groupMethods;
     private final Health health;
     private final GrpcListeners listeners;
@@ -81,6 +84,7 @@ final class Listeners {
         BrokerRuntime runtime = host.runtime();
         api = components.requests().api();
         tiers = components.requests().tiers();
+        mirrors = components.requests().mirrors();
         budgets = components.requests().budgets();
         StreamContext clients = new StreamContext(
                 new OpenStreams(budgets.responseBytes()::add),
@@ -145,6 +149,7 @@ final class Listeners {
                 new UserService(api.users(), clients),
                 new QuotaService(api.quotas(), clients),
                 new TierService(tiers, clients),
+                new MirrorService(mirrors, clients),
                 plain));
         return new GrpcListeners.Services(
                 services,

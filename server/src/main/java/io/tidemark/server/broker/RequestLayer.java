@@ -52,6 +52,7 @@ public final class RequestLayer {
     private final EventLoops.Loop tierInspector;
     private final BrokerApi api;
     private final TierApi tiers;
+    private final MirrorApis mirrors;
 
     RequestLayer(BrokerContext context, BrokerAssembly broker, RequestPorts ports) {
         this.context = context;
@@ -92,6 +93,7 @@ public final class RequestLayer {
         TierOverview overview = new TierOverview(context, broker);
         overview.publish();
         tiers = new TierApi(overview, context.metadata()::view, environment.clock(), describer, tierInspector);
+        mirrors = new MirrorApis(context, broker, describer);
     }
 
     private OffsetsApi offsetsApi(LocalReplicas replicas) {
@@ -175,6 +177,10 @@ public final class RequestLayer {
     /** Served over gRPC only. */
     public TierApi tiers() {
         return tiers;
+    }
+
+    public MirrorApis mirrors() {
+        return mirrors;
     }
 
     /** For one fetch session, which must close it. */

@@ -25,6 +25,7 @@ import io.tidemark.wire.v1.FindingServiceGrpc;
 import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.LagServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
+import io.tidemark.wire.v1.MirrorServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import io.tidemark.wire.v1.QuotaServiceGrpc;
@@ -82,6 +83,7 @@ final class AccessRules implements ServerInterceptor {
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         all.open(SettingsServiceGrpc.getServiceDescriptor().getMethods());
         all.open(TierServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(MirrorServiceGrpc.getServiceDescriptor().getMethods());
         all.open(TransactionServiceGrpc.getServiceDescriptor().getMethods());
         // The service does not start unless each of these is an AdminRequest.
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());

@@ -1,14 +1,8 @@
 package io.tidemark.server.grpc.control;
 
 import io.grpc.stub.StreamObserver;
-import io.tidemark.server.api.Caller;
-import io.tidemark.server.api.NotAuthorizedException;
-import io.tidemark.server.api.RequestMeters;
-import io.tidemark.server.api.Responder;
 import io.tidemark.server.api.TierApi;
-import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.DescribeTierMarkerRequest;
 import io.tidemark.wire.v1.DescribeTierMarkerResponse;
 import io.tidemark.wire.v1.DescribeTierRequest;
@@ -26,55 +20,41 @@ import io.tidemark.wire.v1.VerifyTierResponse;
 /** {@link TierApi} over gRPC. */
 public final class TierService extends TierServiceGrpc.TierServiceImplBase {
     private final TierApi api;
-    private final RequestMeters meters;
-
-    @FunctionalInterface
-    private interface Operation<Q, A> {
-        void call(Caller caller, Q request, Responder<A> responder) throws NotAuthorizedException;
-    }
+    private final UnaryCalls calls;
 
     public TierService(TierApi api, StreamContext context) {
         this.api = api;
-        this.meters = context.meters();
+        this.calls = new UnaryCalls(context.meters());
     }
 
     @Override
     public void initTier(InitTierRequest request, StreamObserver<InitTierResponse> observer) {
-        serve("InitTier", api::init, request, observer);
+        calls.serve("InitTier", api::init, request, observer);
     }
 
     @Override
     public void describeTier(DescribeTierRequest request, StreamObserver<DescribeTierResponse> observer) {
-        serve("DescribeTier", api::describe, request, observer);
+        calls.serve("DescribeTier", api::describe, request, observer);
     }
 
     @Override
     public void listTier(ListTierRequest request, StreamObserver<ListTierResponse> observer) {
-        serve("ListTier", api::list, request, observer);
+        calls.serve("ListTier", api::list, request, observer);
     }
 
     @Override
     public void verifyTier(VerifyTierRequest request, StreamObserver<VerifyTierResponse> observer) {
-        serve("VerifyTier", api::verify, request, observer);
+        calls.serve("VerifyTier", api::verify, request, observer);
     }
 
     @Override
     public void listTierOrphans(ListTierOrphansRequest request, StreamObserver<ListTierOrphansResponse> observer) {
-        serve("ListTierOrphans", api::orphans, request, observer);
+        calls.serve("ListTierOrphans", api::orphans, request, observer);
     }
 
     @Override
     public void describeTierMarker(
             DescribeTierMarkerRequest request, StreamObserver<DescribeTierMarkerResponse> observer) {
-        serve("DescribeTierMarker", api::marker, request, observer);
-    }
-
-    private <Q, A> void serve(String rpc, Operation<Q, A> operation, Q request, StreamObserver<A> observer) {
-        UnaryResponder<A> responder = new UnaryResponder<>(observer, meters.of(rpc));
-        try {
-            operation.call(CallerContext.current(), request, responder);
-        } catch (NotAuthorizedException e) {
-            responder.deny(e);
-        }
+        calls.serve("DescribeTierMarker", api::marker, request, observer);
     }
 }

@@ -1,0 +1,17 @@
+package io.tidemark.cli.mirror;
+
+import picocli.CommandLine.Command;
+
+/** {@code tidemark mirror}. */
+@Command(
+        name = "mirror",
+        description = {
+            "Copy topics from Kafka or another Tidemark, with their offsets.",
+            "A link NAME copies from the source that NAME.properties in each broker's mirror.sources.dir describes."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark mirror status", "  tidemark mirror status old --wait 1h"},
+        subcommands = {
+            MirrorStatusCommand.class,
+        })
+public final class MirrorCommand {}

@@ -1,0 +1,2 @@
+/** {@code tidemark mirror}: links to other clusters. */
+package io.tidemark.cli.mirror;
