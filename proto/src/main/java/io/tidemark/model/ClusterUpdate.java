@@ -1,5 +1,6 @@
 package io.tidemark.model;
 
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * @param deletedTopics topics to delete, by id; only this and {@link Movement#deleting} remove data
  * @param policy complete in every update
  * @param format the cluster's {@link StorageFormat}, in every update
+ * @param links by name; complete in every update
  */
 public record ClusterUpdate(
         boolean full,
@@ -24,11 +26,25 @@ public record ClusterUpdate(
         List<TopicState> topics,
         List<DeletedTopic> deletedTopics,
         BrokerPolicy policy,
-        int format) {
+        int format,
+        SortedMap<String, MirrorLink> links) {
     public ClusterUpdate {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>(brokers));
         topics = List.copyOf(topics);
         deletedTopics = List.copyOf(deletedTopics);
+        links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+    }
+
+    /** Of a cluster without links. */
+    public ClusterUpdate(
+            boolean full,
+            SortedMap<Integer, BrokerRegistration> brokers,
+            int controllerId,
+            List<TopicState> topics,
+            List<DeletedTopic> deletedTopics,
+            BrokerPolicy policy,
+            int format) {
+        this(full, brokers, controllerId, topics, deletedTopics, policy, format, new TreeMap<>());
     }
 
     /** Of a cluster with the first storage format. */

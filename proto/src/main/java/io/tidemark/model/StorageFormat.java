@@ -14,6 +14,9 @@ public final class StorageFormat {
     /** Topics may be tiered: an older broker would take its local start for the log start. */
     public static final int TIERING = LARGE_TOPICS;
 
+    /** Topics may be mirrors, or read-only: an older broker would take writes. */
+    public static final int MIRRORS = LARGE_TOPICS;
+
     /** The highest that this build supports; new clusters begin with it. */
     public static final int LATEST = LARGE_TOPICS;
 

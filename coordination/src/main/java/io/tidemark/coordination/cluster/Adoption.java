@@ -8,7 +8,6 @@ import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
-import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierState;
@@ -109,7 +108,8 @@ final class Adoption {
         }
         SortedMap<Integer, VersionedState> added = new TreeMap<>();
         List<AdoptedTopic.Partition> adopted = new ArrayList<>();
-        int leaderEpoch = (int) firstEpoch(draft, copies);
+        int leaderEpoch =
+                Math.max((int) firstEpoch(draft, copies), topic.mirror().firstOwnEpoch());
         for (int number = topic.partitions().size(); number < partitions; number++) {
             List<Integer> replicas = copies.holders(number);
             if (replicas.isEmpty()) {
@@ -170,7 +170,7 @@ final class Adoption {
                 draft.controllerEpoch(),
                 Movement.NONE,
                 tier,
-                MirrorState.NONE));
+                MirrorSteps.ofRecoveredPartition(topic.mirror())));
     }
 
     /** A list counts only under the registration that made it: a broker that has restarted since may have lost records. */

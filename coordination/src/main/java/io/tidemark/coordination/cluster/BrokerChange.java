@@ -232,6 +232,7 @@ final class BrokerChange {
         draft.enter(Phase.RUNNING);
         rules.applyMinIsr(draft);
         draft.topics().keySet().forEach(name -> TierChange.follow(draft, name));
+        draft.topics().values().forEach(topic -> MirrorTopics.finish(draft, topic));
         SortedSet<Integer> restarted = Incarnations.takeAccount(draft);
         TopicDeletion.resume(draft);
         reconciler.settle(draft, restarted);

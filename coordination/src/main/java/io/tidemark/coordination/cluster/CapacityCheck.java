@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.TopicNames;
 import java.util.Comparator;
 import java.util.List;
@@ -52,6 +53,11 @@ final class CapacityCheck {
                         .isEmpty()
                 ? this::room
                 : brokerId -> wanted.partitions();
+    }
+
+    /** Against so many more partitions with that mirror state. */
+    Optional<Answer.Refused> ofMirrors(MirrorState mirror, int count) {
+        return mirror.mode() == MirrorState.Mode.NONE ? Optional.empty() : of(ClusterLimit.MIRROR_PARTITIONS, count);
     }
 
     /** Against a new topic, apart from its partitions. */

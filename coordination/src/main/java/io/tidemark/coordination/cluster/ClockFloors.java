@@ -11,7 +11,7 @@ final class ClockFloors {
     private static final long MS_PER_EPOCH = 1_000;
 
     /** Until the year 2089. A clock beyond that is wrong, and must not use up the epochs. */
-    private static final long HIGHEST_EPOCH = 2_000_000_000;
+    static final int HIGHEST_EPOCH = 2_000_000_000;
 
     private ClockFloors() {}
 

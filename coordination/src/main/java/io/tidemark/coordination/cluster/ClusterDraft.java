@@ -15,6 +15,7 @@ import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.PersistentSortedMap;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +44,7 @@ final class ClusterDraft {
     private TopicTable topics;
     private PersistentSortedMap<TopicId, PendingDeletion> pendingDeletions;
     private PersistentSortedMap<TopicId, TierPurge> purges;
+    private PersistentSortedMap<String, VersionedLink> links;
     private NextProducerIds producerIds;
     private Phase phase;
     private VersionedPolicy stored;
@@ -88,6 +90,7 @@ final class ClusterDraft {
         deletions = new CopyOnWrite<>(base.deletions());
         pendingDeletions = PersistentSortedMap.copyOf(base.pendingDeletions());
         purges = PersistentSortedMap.copyOf(base.purges());
+        links = PersistentSortedMap.copyOf(base.storedLinks());
         reassignments = new CopyOnWrite<>(base.reassignments());
         recoveries = new CopyOnWrite<>(base.recoveries());
         producerIds = base.producerIds();
@@ -278,6 +281,22 @@ final class ClusterDraft {
         writesBefore.add(new StateWrite.RemovePurge(done));
     }
 
+    SortedMap<String, VersionedLink> links() {
+        return links;
+    }
+
+    void putLink(MirrorLink next) {
+        VersionedLink old = links.get(next.name());
+        int expected = old == null ? StateWrite.NO_NODE : old.version();
+        links = links.with(next.name(), new VersionedLink(next, expected + 1));
+        writesBefore.add(new StateWrite.PutLink(next, expected));
+    }
+
+    void removeLink(VersionedLink old) {
+        links = links.without(old.link().name());
+        writesBefore.add(new StateWrite.RemoveLink(old.link().name(), old.version()));
+    }
+
     /** Gives the topic these overrides, and tells brokers, who hear of a topic with each of its partitions. */
     void putConfigs(Topic topic, SortedMap<String, String> configs) {
         topics = topics.with(topic.withConfigs(configs));
@@ -384,7 +403,7 @@ final class ClusterDraft {
                         departures.now(),
                         impairments.now(),
                         stored),
-                new Catalog(topics, deletions.now(), pendingDeletions, purges, reassignments.now(), producerIds),
+                new Catalog(topics, deletions.now(), pendingDeletions, purges, reassignments.now(), producerIds, links),
                 new Progress(phase, nextRound, recoveries.now()),
                 format);
         return new Decision(next, writes, all, notices);
@@ -412,6 +431,7 @@ final class ClusterDraft {
                 || !pushes.deleted.isEmpty()
                 || !reachable.equals(base.reachable())
                 || !stored.equals(base.storedPolicy())
+                || !links.equals(base.storedLinks())
                 || !format.equals(base.format());
         if (anything && !pushes.full.equals(reachable.keySet())) {
             all.add(new Command.PushChanges(

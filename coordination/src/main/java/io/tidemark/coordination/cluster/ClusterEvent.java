@@ -14,6 +14,8 @@ import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorReport;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -241,6 +243,22 @@ public sealed interface ClusterEvent {
 
     /** Every partition of a pending purge is purged, or fenced by a higher generation. Answered by {@link Answer.Done}. */
     record TierPurged(long token, TierPurge purge) implements Request {}
+
+    /**
+     * Changes a link or its topics. Answered by {@link Answer.Done}. The patterns of a link must have been checked already.
+     *
+     * @param topicId a fresh random one, for a new topic
+     * @param random chooses where the assignment of a new topic starts
+     */
+    record MirrorRequested(long token, MirrorChange change, TopicId topicId, long random, Effect effect)
+            implements Request {}
+
+    /** From the leaders of mirrors. Answered by {@link Answer.Done}, also if some of them are stale. */
+    record MirrorsReported(long token, List<MirrorReport> reports) implements Request {
+        public MirrorsReported {
+            reports = List.copyOf(reports);
+        }
+    }
 
     /** Which partitions of a topic are assigned to a broker. Answered by {@link Answer.AssignedPartitions}. */
     record AssignmentAsked(long token, int brokerId, TopicId topicId) implements Request {}

@@ -26,7 +26,15 @@ public enum ClusterLimit {
 
     REASSIGNMENTS(32, "running reassignments", "wait for one to end, or cancel it"),
 
-    REASSIGNMENT_MOVES(20_000, "moves in running reassignments", "wait for one to end, or cancel it");
+    REASSIGNMENT_MOVES(20_000, "moves in running reassignments", "wait for one to end, or cancel it"),
+
+    LINKS(32, "links", "delete a link"),
+
+    /** Every push has all links. As JSON, which may take six bytes for one, the largest still fits its node. */
+    LINK_BYTES(128 << 10, "bytes of links", "use fewer or shorter patterns and principals"),
+
+    /** Their states add up to 450 bytes each to a full push. */
+    MIRROR_PARTITIONS(50_000, "partitions that are or were mirrors", "copy fewer topics");
 
     private final int max;
     private final String unit;

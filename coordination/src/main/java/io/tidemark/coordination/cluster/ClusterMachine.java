@@ -19,6 +19,7 @@ import io.tidemark.model.SafetyRules;
  *   <li>operators' requests: {@link TopicChange}, {@link TopicDeletion}, {@link BrokerMaintenance},
  *       {@link PreferredLeaders};
  *   <li>tiered storage: {@link TierRules}, {@link TierChange}, {@link TierPurges}, {@link TierRestoration};
+ *   <li>links and mirrors: {@link MirrorRequests}, {@link MirrorReports}, {@link MirrorTopics};
  *   <li>reassignments: {@link ReassignmentRequests}, {@link ReassignmentProgress}.
  * </ul>
  */
@@ -30,6 +31,7 @@ public final class ClusterMachine {
     private final TopicChange topics;
     private final Adoption adoption;
     private final TierRestoration restoration;
+    private final MirrorRequests mirrors;
     private final ReassignmentProgress reassignments;
 
     public ClusterMachine(ClusterSettings settings) {
@@ -44,6 +46,7 @@ public final class ClusterMachine {
         TopicSize size = new TopicSize(settings.chrootBytes());
         adoption = new Adoption(rules, topics, size);
         restoration = new TierRestoration(rules, tierRules, topics, size, reconciler);
+        mirrors = new MirrorRequests(topics);
         reassignments = new ReassignmentProgress(rules);
     }
 
@@ -159,6 +162,17 @@ public final class ClusterMachine {
             draft.reply(request.token(), restoration.answer(draft, restore));
         } else if (request instanceof ClusterEvent.TierPurged purged) {
             TierPurges.onPurged(draft, purged);
+        } else {
+            answerOnMirrors(draft, request);
+        }
+    }
+
+    private void answerOnMirrors(ClusterDraft draft, ClusterEvent.Request request) {
+        if (request instanceof ClusterEvent.MirrorRequested requested) {
+            draft.reply(request.token(), mirrors.answer(draft, requested));
+        } else if (request instanceof ClusterEvent.MirrorsReported reported) {
+            reported.reports().forEach(report -> MirrorReports.apply(draft, report));
+            draft.reply(request.token(), new Answer.Done());
         } else {
             answerOnReassignments(draft, request);
         }

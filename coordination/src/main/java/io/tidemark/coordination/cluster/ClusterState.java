@@ -8,6 +8,7 @@ import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.PersistentSortedMap;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * All that a controller knows: what ZooKeeper holds with the versions of its nodes, and what is under way in this term.
  * Immutable; may be read by any thread.
  *
- * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions, purges, reassignments and the next producer id; registrations are a copy of the broker
+ * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions, purges, links, reassignments and the next producer id; registrations are a copy of the broker
  * nodes; questions, departures and recovery rounds are this term's own and end with it.
  */
 public final class ClusterState {
@@ -47,15 +48,17 @@ public final class ClusterState {
         }
     }
 
-    /** What brokers hold: topics and deletions by name, reassignments by id, and the ids given to producers. */
+    /** What brokers hold: topics, deletions and links by name, reassignments by id, and the ids given to producers. */
     record Catalog(
             TopicTable topics,
             SortedMap<String, Deletion> deletions,
             SortedMap<TopicId, PendingDeletion> pendingDeletions,
             SortedMap<TopicId, TierPurge> purges,
             SortedMap<String, Reassignment> reassignments,
-            NextProducerIds producerIds) {
+            NextProducerIds producerIds,
+            SortedMap<String, VersionedLink> links) {
         Catalog {
+            links = PersistentSortedMap.copyOf(links);
             deletions = frozen(deletions);
             pendingDeletions = PersistentSortedMap.copyOf(pendingDeletions);
             purges = PersistentSortedMap.copyOf(purges);
@@ -119,7 +122,8 @@ public final class ClusterState {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>(),
-                        producerIds),
+                        producerIds,
+                        new TreeMap<>()),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
 
@@ -135,7 +139,8 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), pendingDeletions(), purges(), byId, producerIds()),
+                new Catalog(
+                        topicTable(), deletions(), pendingDeletions(), purges(), byId, producerIds(), storedLinks()),
                 progress,
                 format);
     }
@@ -145,7 +150,8 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), pendingDeletions(), purges(), reassignments(), ids),
+                new Catalog(
+                        topicTable(), deletions(), pendingDeletions(), purges(), reassignments(), ids, storedLinks()),
                 progress,
                 format);
     }
@@ -252,7 +258,7 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), byId, purges(), reassignments(), producerIds()),
+                new Catalog(topicTable(), deletions(), byId, purges(), reassignments(), producerIds(), storedLinks()),
                 progress,
                 format);
     }
@@ -269,7 +275,42 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 brokers,
-                new Catalog(topicTable(), deletions(), pendingDeletions(), byId, reassignments(), producerIds()),
+                new Catalog(
+                        topicTable(),
+                        deletions(),
+                        pendingDeletions(),
+                        byId,
+                        reassignments(),
+                        producerIds(),
+                        storedLinks()),
+                progress,
+                format);
+    }
+
+    /** The links by name. */
+    public SortedMap<String, MirrorLink> links() {
+        return PersistentSortedMap.copyOf(storedLinks()).mapValues(VersionedLink::link);
+    }
+
+    SortedMap<String, VersionedLink> storedLinks() {
+        return catalog.links();
+    }
+
+    /** A {@link #loaded} state with the links that were read. */
+    public ClusterState withLinks(Collection<VersionedLink> read) {
+        SortedMap<String, VersionedLink> byName = new TreeMap<>();
+        read.forEach(each -> byName.put(each.link().name(), each));
+        return new ClusterState(
+                controllerEpoch,
+                brokers,
+                new Catalog(
+                        topicTable(),
+                        deletions(),
+                        pendingDeletions(),
+                        purges(),
+                        reassignments(),
+                        producerIds(),
+                        byName),
                 progress,
                 format);
     }

@@ -28,7 +28,8 @@ public final class ClusterUpdates {
                         .distinct()
                         .toList(),
                 state.policy(),
-                state.format().format());
+                state.format().format(),
+                state.links());
     }
 
     /**
@@ -55,6 +56,7 @@ public final class ClusterUpdates {
                 topics,
                 deletions,
                 state.policy(),
-                state.format().format());
+                state.format().format(),
+                state.links());
     }
 }

@@ -29,6 +29,8 @@ public final class ClusterUsage {
         // The nodes of a topic stay until its deletion is done.
         draft.deletions.now().keySet().forEach(this::countName);
         draft.policy().configs().values().forEach(overrides -> add(ClusterLimit.BROKER_OVERRIDES, overrides.size()));
+        add(ClusterLimit.LINKS, draft.links().size());
+        draft.links().values().forEach(each -> add(ClusterLimit.LINK_BYTES, LinkChange.bytes(each.link())));
         for (Reassignment each : draft.reassignments.now().values()) {
             if (!each.state().hasEnded()) {
                 add(ClusterLimit.REASSIGNMENTS, 1);
@@ -82,6 +84,7 @@ public final class ClusterUsage {
         add(ClusterLimit.TOPIC_NAME_BYTES, topics.nameBytes());
         add(ClusterLimit.TOPIC_OVERRIDE_BYTES, topics.overrideBytes());
         add(ClusterLimit.PARTITIONS, topics.partitions());
+        add(ClusterLimit.MIRROR_PARTITIONS, topics.mirrorPartitions());
         topics.replicasByBroker().forEach(this::countReplicas);
     }
 

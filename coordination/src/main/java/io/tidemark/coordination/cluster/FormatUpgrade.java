@@ -40,6 +40,14 @@ final class FormatUpgrade {
         return new Answer.FormatUpgraded(before, wanted);
     }
 
+    /** The refusal of something that the cluster's format cannot hold. */
+    static Answer.Refused needed(ClusterDraft draft, String subject, int format) {
+        return new Answer.Refused(
+                ErrorCode.FORMAT_TOO_OLD,
+                subject + " needs storage format " + format + ", and the cluster has format " + draft.format()
+                        + "; run \"tidemark cluster upgrade-format\"");
+    }
+
     /**
      * Removes older brokers from {@code registrations}. Such a broker checked the format just before it was raised. Without its node it
      * checks again, and exits.

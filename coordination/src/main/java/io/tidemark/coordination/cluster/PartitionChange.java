@@ -17,6 +17,7 @@ import java.util.TreeSet;
  *   leader changes, also to none, or its process does   leader epoch + 1 (I9, I10)
  *   a damaged copy is given up                          leader epoch + 1
  *   the generation or the loss epoch changes            leader epoch rises
+ *   a mirror's mode, source or offsets change           leader epoch rises
  *   members change                                      leader epoch stays
  *   min ISR changes                                     leader epoch stays
  * </pre>
@@ -125,6 +126,9 @@ final class PartitionChange {
         Invariant.check(
                 next.leaderEpoch() > old.leaderEpoch() || next.tier().equals(old.tier()),
                 () -> "a tier state changed within a leader epoch: " + old + " then " + next);
+        Invariant.check(
+                next.leaderEpoch() > old.leaderEpoch() || MirrorSteps.fitOneEpoch(old.mirror(), next.mirror()),
+                () -> "a mirror state changed within a leader epoch: " + old + " then " + next);
         Invariant.check(
                 next.eligible().stream().noneMatch(member -> inSync.contains(member.brokerId())),
                 () -> "eligible and in sync: " + next);

@@ -21,7 +21,8 @@ import java.util.function.Predicate;
  *   every term            producer ids continue from the clock's floor
  *   a cold start          epochs of partitions rise to the clock's floor, unless the cluster has only one broker
  *   a restore is known    epochs and producer ids rise above the floors and all that brokers reported; every partition is fenced;
- *                         unfinished reassignments are dropped, with the deletions of copies that they ordered
+ *                         unfinished reassignments are dropped, with the deletions of copies that they ordered; mirrors are
+ *                         stopped and links paused
  * </pre>
  *
  * <p>A fenced partition has no leader, and its in-sync set names all replicas with an incarnation that no broker has. Only a {@link
@@ -79,8 +80,10 @@ public final class RestoreFence {
         int floor = Math.max(clockFloor, reported.partitionEpoch() + 1);
         draft.forEachPartition(partition -> {
             List<Integer> origin = partition.replicas().subList(0, partition.replicationFactor());
-            draft.put(fenced(raised(partition, floor), partition.partition(), origin));
+            PartitionState stopped = partition.withMirror(MirrorSteps.restored(partition.mirror()));
+            draft.put(fenced(raised(stopped, floor), partition.partition(), origin));
         });
+        LinkChange.pauseAll(draft);
         dropReassignments(draft, move -> true);
         if (reported.nextProducerId() > draft.producerIds().nextId()) {
             draft.putProducerIds(NO_BROKER, reported.nextProducerId());
@@ -120,7 +123,7 @@ public final class RestoreFence {
         }
     }
 
-    /** A fenced partition on these replicas, with the topic, the epochs, the min ISR and the tier state of {@code like}. */
+    /** A fenced partition on these replicas, with the topic, the epochs, the min ISR, the tier and the mirror state of {@code like}. */
     static PartitionState fenced(PartitionState like, TopicPartition name, List<Integer> replicas) {
         return new PartitionState(
                 like.topicId(),

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierPurge;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,6 +61,12 @@ public sealed interface StateWrite {
 
     /** Removes the record of a purge that is complete. */
     record RemovePurge(TierPurge purge) implements StateWrite {}
+
+    /** Creates or replaces a link. */
+    record PutLink(MirrorLink link, int expectedVersion) implements StateWrite {}
+
+    /** Removes a link that has no mirror. */
+    record RemoveLink(String name, int expectedVersion) implements StateWrite {}
 
     /** Replaces a topic's overrides. */
     record PutTopicConfigs(String topic, SortedMap<String, String> configs, int expectedVersion) implements StateWrite {

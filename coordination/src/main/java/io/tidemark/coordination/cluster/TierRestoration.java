@@ -11,7 +11,6 @@ import io.tidemark.core.config.StoredSettings;
 import io.tidemark.core.config.TieringConfig;
 import io.tidemark.core.config.TieringKeys;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
@@ -258,7 +257,7 @@ final class TierRestoration {
                     draft.controllerEpoch(),
                     Movement.NONE,
                     new TierState(start.generation(), start.leaderEpoch()),
-                    MirrorState.NONE);
+                    MirrorSteps.ofRecoveredPartition(topic.mirror()));
             added.put(number, new VersionedState(state, 0));
         }
         size.write(draft, spec, topic, added);

@@ -32,10 +32,7 @@ final class TierRules {
             return Optional.empty();
         }
         if (draft.format() < StorageFormat.TIERING) {
-            return Optional.of(new Answer.Refused(
-                    ErrorCode.FORMAT_TOO_OLD,
-                    "tiered storage needs storage format " + StorageFormat.TIERING + ", and the cluster has format "
-                            + draft.format() + "; run \"tidemark cluster upgrade-format\""));
+            return Optional.of(FormatUpgrade.needed(draft, "tiered storage", StorageFormat.TIERING));
         }
         return missingStore(draft)
                 .or(() -> TopicNames.isInternal(topic)

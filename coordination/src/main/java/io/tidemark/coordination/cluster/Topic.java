@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicState;
@@ -45,6 +46,12 @@ public record Topic(
             }
         }
         return new TopicState(name, id, configs, named);
+    }
+
+    /** Of its first partition. All have the same link, source topic and first own epoch, and all or none are mirrors. */
+    MirrorState mirror() {
+        VersionedState first = partitions.get(0);
+        return first == null ? MirrorState.NONE : first.state().mirror();
     }
 
     Topic withPartitions(SortedMap<Integer, VersionedState> changed) {

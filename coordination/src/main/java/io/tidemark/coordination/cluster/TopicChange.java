@@ -45,22 +45,26 @@ final class TopicChange {
 
     /** Creates a topic: every replica is in sync from the start, the first assigned leads in leader epoch 0. */
     void onCreate(ClusterDraft draft, TopicCreationRequested request) {
+        draft.reply(request.token(), create(draft, request, MirrorState.NONE));
+    }
+
+    /** @param mirror of each partition */
+    Answer create(ClusterDraft draft, TopicCreationRequested request, MirrorState mirror) {
         TopicSpec wanted = withDefaults(draft, request.spec());
         Topic existing = draft.topics().get(wanted.name());
         if (existing != null && existing.id().low() == request.topicId().low()) {
             // An earlier attempt created it, and its answer was lost.
-            draft.reply(request.token(), new Answer.TopicCreated(existing.id()));
-            return;
+            return new Answer.TopicCreated(existing.id());
         }
 
         SortedMap<Integer, String> racks = racks(draft.view());
         CapacityCheck capacity = new CapacityCheck(draft);
         Optional<Answer.Refused> refusal = nameRefusal(draft, wanted.name())
                 .or(() -> refusal(draft, wanted, wanted.partitions(), racks.keySet()))
-                .or(() -> reported(draft, request.effect(), capacity.ofCreation(wanted, racks.keySet())));
+                .or(() -> reported(draft, request.effect(), capacity.ofCreation(wanted, racks.keySet())))
+                .or(() -> capacity.ofMirrors(mirror, wanted.partitions()));
         if (refusal.isPresent()) {
-            draft.reply(request.token(), refusal.get());
-            return;
+            return refusal.get();
         }
         if (request.effect() == Effect.APPLIED) {
             List<List<Integer>> assignment = wanted.assignment().isEmpty()
@@ -74,9 +78,9 @@ final class TopicChange {
                     : wanted.assignment();
             Topic empty = new Topic(wanted.name(), request.topicId(), 0, 0, wanted.configs(), new TreeMap<>());
             warnOfAlike(draft, wanted.name());
-            size.write(draft, wanted, empty, newPartitions(draft, empty, assignment));
+            size.write(draft, wanted, empty, newPartitions(draft, empty, assignment, mirror));
         }
-        draft.reply(request.token(), new Answer.TopicCreated(request.topicId()));
+        return new Answer.TopicCreated(request.topicId());
     }
 
     /** Whoever is refused may be an application that creates topics by using them, so the operator must hear of it too. */
@@ -96,27 +100,33 @@ final class TopicChange {
         Topic topic = draft.topics().get(request.topic());
         if (topic == null) {
             draft.refuse(request.token(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic " + request.topic());
-            return;
+        } else if (topic.mirror().isMirror()) {
+            draft.refuse(
+                    request.token(),
+                    ErrorCode.POLICY_VIOLATION,
+                    "topic " + topic.name() + " is a mirror: add the partitions at its source");
+        } else {
+            draft.reply(request.token(), grow(draft, topic, request, MirrorSteps.ofAddedPartition(topic.mirror())));
         }
+    }
+
+    /** @param mirror of each new partition */
+    Answer grow(ClusterDraft draft, Topic topic, ClusterEvent.PartitionsRequested request, MirrorState mirror) {
         List<List<Integer>> existing = topic.partitions().values().stream()
                 .map(each -> each.state().replicas())
                 .toList();
         if (request.total() < existing.size()) {
-            draft.refuse(
-                    request.token(),
+            return new Answer.Refused(
                     ErrorCode.INVALID_PARTITIONS,
                     "topic " + topic.name() + " has " + existing.size() + " partitions; it cannot shrink");
-            return;
         }
         Optional<Answer.Refused> fenced = growthRefusal(topic);
         if (fenced.isPresent()) {
-            draft.reply(request.token(), fenced.get());
-            return;
+            return fenced.get();
         }
         int count = request.total() - existing.size();
         if (count == 0 && endsWith(existing, request.assignment())) {
-            draft.reply(request.token(), new Answer.PartitionsAdded(List.of()));
-            return;
+            return new Answer.PartitionsAdded(List.of());
         }
         int factor = Objects.requireNonNull(topic.partitions().get(existing.size() - 1))
                 .state()
@@ -125,19 +135,19 @@ final class TopicChange {
         TopicSpec wanted = new TopicSpec(topic.name(), request.total(), factor, topic.configs(), request.assignment());
         CapacityCheck capacity = new CapacityCheck(draft);
         Optional<Answer.Refused> refusal = refusal(draft, wanted, count, racks.keySet())
-                .or(() -> reported(draft, request.effect(), capacity.ofPartitions(wanted, count, racks.keySet())));
+                .or(() -> reported(draft, request.effect(), capacity.ofPartitions(wanted, count, racks.keySet())))
+                .or(() -> capacity.ofMirrors(mirror, count));
         if (refusal.isPresent()) {
-            draft.reply(request.token(), refusal.get());
-            return;
+            return refusal.get();
         }
         List<List<Integer>> assignment = request.assignment().isEmpty()
                 ? Assignment.spreadWithin(
                         racks, existing, count, factor, topic.id().low(), capacity::room)
                 : request.assignment();
         if (request.effect() == Effect.APPLIED) {
-            size.write(draft, wanted, topic, newPartitions(draft, topic, assignment));
+            size.write(draft, wanted, topic, newPartitions(draft, topic, assignment, mirror));
         }
-        draft.reply(request.token(), new Answer.PartitionsAdded(assignment));
+        return new Answer.PartitionsAdded(assignment);
     }
 
     /**
@@ -274,23 +284,25 @@ final class TopicChange {
     }
 
     private SortedMap<Integer, VersionedState> newPartitions(
-            ClusterDraft draft, Topic topic, List<List<Integer>> assignment) {
+            ClusterDraft draft, Topic topic, List<List<Integer>> assignment, MirrorState mirror) {
         SortedMap<Integer, VersionedState> added = new TreeMap<>();
         for (List<Integer> replicas : assignment) {
             int number = topic.partitions().size() + added.size();
-            added.put(number, new VersionedState(first(draft, topic, number, replicas), 0));
+            added.put(number, new VersionedState(first(draft, topic, number, replicas, mirror), 0));
         }
         return added;
     }
 
-    private PartitionState first(ClusterDraft draft, Topic topic, int number, List<Integer> replicas) {
+    private PartitionState first(
+            ClusterDraft draft, Topic topic, int number, List<Integer> replicas, MirrorState mirror) {
+        int leaderEpoch = MirrorSteps.firstLeaderEpoch(mirror, draft.wallMs());
         BrokerView view = draft.view();
         List<Member> isr = replicas.stream().map(view::entry).toList();
         return new PartitionState(
                 topic.id(),
                 new TopicPartition(topic.name(), number),
                 replicas.get(0),
-                0,
+                leaderEpoch,
                 0,
                 replicas,
                 isr,
@@ -298,8 +310,8 @@ final class TopicChange {
                 rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                 draft.controllerEpoch(),
                 Movement.NONE,
-                TierChange.ofNewPartition(draft, topic, 0),
-                MirrorState.NONE);
+                TierChange.ofNewPartition(draft, topic, leaderEpoch),
+                mirror);
     }
 
     private static void warnOfAlike(ClusterDraft draft, String name) {

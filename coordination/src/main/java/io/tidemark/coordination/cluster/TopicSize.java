@@ -1,6 +1,7 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.core.config.TieringKeys;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.StorageFormat;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,6 +21,7 @@ final class TopicSize {
     private static final long PARTITION_BYTES = 330;
     private static final long MEMBER_BYTES = 60;
     private static final long TIER_BYTES = 80;
+    private static final long MIRROR_BYTES = 600;
 
     private final int chrootBytes;
 
@@ -32,7 +34,7 @@ final class TopicSize {
         if (isSmall(wanted)) {
             return Optional.empty();
         }
-        String limit = "a topic with that name and replication factor can have " + smallPartitions(wanted)
+        String limit = "a topic with that name and replication factor can have " + smallPartitions(wanted, 0)
                 + " partitions, not " + wanted.partitions()
                 + ", in one ZooKeeper request under this chroot; ";
         if (wanted.replicationFactor() > MAX_STAGED_REPLICATION_FACTOR) {
@@ -50,7 +52,10 @@ final class TopicSize {
      * @param wanted the result, to which there is no {@link #objection}
      */
     void write(ClusterDraft draft, TopicSpec wanted, Topic topic, SortedMap<Integer, VersionedState> added) {
-        if (!isSmall(wanted)) {
+        // Mirrors exist only from storage format 3 on, so they can always be staged.
+        boolean hasMirrorStates =
+                added.values().stream().anyMatch(each -> each.state().mirror().mode() != MirrorState.Mode.NONE);
+        if (wanted.partitions() > smallPartitions(wanted, hasMirrorStates ? MIRROR_BYTES : 0)) {
             draft.stagePartitions(topic, added);
         } else if (topic.partitions().isEmpty()) {
             draft.create(topic.withPartitions(added));
@@ -60,12 +65,13 @@ final class TopicSize {
     }
 
     private boolean isSmall(TopicSpec wanted) {
-        return wanted.partitions() <= smallPartitions(wanted);
+        return wanted.partitions() <= smallPartitions(wanted, 0);
     }
 
     /** A partition takes at most two paths with the chroot and the name in each, and a member for each replica, as readable text. */
-    private long smallPartitions(TopicSpec wanted) {
+    private long smallPartitions(TopicSpec wanted, long mirrorBytes) {
         long bytes = PARTITION_BYTES
+                + mirrorBytes
                 + 2L * (chrootBytes + wanted.name().length())
                 + MEMBER_BYTES * wanted.replicationFactor()
                 + (TieringKeys.isEnabled(wanted.configs()) ? TIER_BYTES : 0);

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.internal.PersistentSortedMap;
 import java.util.Collection;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicTable {
     private static final TopicTable EMPTY = new TopicTable(
-            PersistentSortedMap.empty(), PersistentSortedMap.empty(), PersistentSortedMap.empty(), 0, 0, 0);
+            PersistentSortedMap.empty(), PersistentSortedMap.empty(), PersistentSortedMap.empty(), 0, 0, 0, 0);
 
     private final PersistentSortedMap<String, Topic> byName;
 
@@ -27,6 +28,7 @@ final class TopicTable {
     private final long partitions;
     private final long nameBytes;
     private final long overrideBytes;
+    private final long mirrorPartitions;
 
     private TopicTable(
             PersistentSortedMap<String, Topic> byName,
@@ -34,13 +36,15 @@ final class TopicTable {
             PersistentSortedMap<Integer, Integer> replicasByBroker,
             long partitions,
             long nameBytes,
-            long overrideBytes) {
+            long overrideBytes,
+            long mirrorPartitions) {
         this.byName = byName;
         this.dotted = dotted;
         this.replicasByBroker = replicasByBroker;
         this.partitions = partitions;
         this.nameBytes = nameBytes;
         this.overrideBytes = overrideBytes;
+        this.mirrorPartitions = mirrorPartitions;
     }
 
     static TopicTable of(Collection<Topic> topics) {
@@ -71,6 +75,11 @@ final class TopicTable {
         return overrideBytes;
     }
 
+    /** Of the topics that are or were mirrors. */
+    long mirrorPartitions() {
+        return mirrorPartitions;
+    }
+
     /** The first topic whose name equals {@code name} if dots are taken for underscores, as in metrics. */
     Optional<String> alike(String name) {
         String plain = name.replace('.', '_');
@@ -91,7 +100,8 @@ final class TopicTable {
                     recounted(PersistentSortedMap.empty(), topic.partitions()),
                     partitions + topic.partitions().size(),
                     nameBytes + ClusterUsage.nameBytes(name),
-                    overrideBytes + ClusterUsage.overrideBytes(topic.configs()));
+                    overrideBytes + ClusterUsage.overrideBytes(topic.configs()),
+                    mirrorPartitions + mirrorPartitionsOf(topic));
         }
         return new TopicTable(
                 byName.with(name, topic),
@@ -99,9 +109,8 @@ final class TopicTable {
                 recounted(old.partitions(), topic.partitions()),
                 partitions + topic.partitions().size() - old.partitions().size(),
                 nameBytes,
-                overrideBytes
-                        + ClusterUsage.overrideBytes(topic.configs())
-                        - ClusterUsage.overrideBytes(old.configs()));
+                overrideBytes + ClusterUsage.overrideBytes(topic.configs()) - ClusterUsage.overrideBytes(old.configs()),
+                mirrorPartitions + mirrorPartitionsOf(topic) - mirrorPartitionsOf(old));
     }
 
     /** @param name of a topic that is in the table */
@@ -113,7 +122,14 @@ final class TopicTable {
                 recounted(old.partitions(), PersistentSortedMap.empty()),
                 partitions - old.partitions().size(),
                 nameBytes - ClusterUsage.nameBytes(name),
-                overrideBytes - ClusterUsage.overrideBytes(old.configs()));
+                overrideBytes - ClusterUsage.overrideBytes(old.configs()),
+                mirrorPartitions - mirrorPartitionsOf(old));
+    }
+
+    private static int mirrorPartitionsOf(Topic topic) {
+        return topic.mirror().mode() == MirrorState.Mode.NONE
+                ? 0
+                : topic.partitions().size();
     }
 
     private PersistentSortedMap<Integer, Integer> recounted(

@@ -176,6 +176,13 @@ final class PushSession {
                 .distinct()
                 .toList();
         return new ClusterUpdate(
-                true, full.brokers(), full.controllerId(), full.topics(), all, full.policy(), full.format());
+                true,
+                full.brokers(),
+                full.controllerId(),
+                full.topics(),
+                all,
+                full.policy(),
+                full.format(),
+                full.links());
     }
 }

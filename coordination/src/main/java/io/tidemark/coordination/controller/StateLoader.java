@@ -7,6 +7,7 @@ import io.tidemark.coordination.cluster.PendingDeletion;
 import io.tidemark.coordination.cluster.Reassignment;
 import io.tidemark.coordination.cluster.Topic;
 import io.tidemark.coordination.cluster.VersionedFormat;
+import io.tidemark.coordination.cluster.VersionedLink;
 import io.tidemark.coordination.cluster.VersionedPolicy;
 import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.zookeeper.Decoded;
@@ -52,6 +53,7 @@ final class StateLoader {
     private final SortedMap<String, TopicNodes> topics = new TreeMap<>();
     private final List<PendingDeletion> pendingDeletions = new ArrayList<>();
     private final List<TierPurge> purges = new ArrayList<>();
+    private final List<VersionedLink> links = new ArrayList<>();
     private final List<Reassignment> reassignments = new ArrayList<>();
     private final SortedMap<String, String> carried = new TreeMap<>();
     private final UnreadableNodes unreadable = new UnreadableNodes();
@@ -108,6 +110,9 @@ final class StateLoader {
         list(ZkPaths.TOPICS, names -> names.forEach(this::topic));
         list(ZkPaths.DELETIONS, names -> names.forEach(this::deletionOrPurge));
         list(ZkPaths.REASSIGNMENTS, names -> names.forEach(this::reassignment));
+        list(
+                ZkPaths.CONFIG,
+                names -> names.forEach(name -> ZkPaths.linkName(name).ifPresent(this::link)));
         read(ZkPaths.PRODUCER_ID_BLOCK, ZkCodec::decodeProducerIdBlock, Missing.ALLOWED, (block, version) -> {
             producerIds = new NextProducerIds(block.nextId(), version);
         });
@@ -228,6 +233,14 @@ final class StateLoader {
         session.getAll(
                 List.copyOf(readers.keySet()),
                 (path, answer) -> Objects.requireNonNull(readers.get(path)).accept(answer));
+    }
+
+    private void link(String name) {
+        read(
+                ZkPaths.link(name),
+                text -> ZkCodec.decodeLink(name, text),
+                Missing.IS_A_PROBLEM,
+                (link, version) -> links.add(new VersionedLink(link, version)));
     }
 
     private void deletionOrPurge(String name) {
@@ -391,6 +404,7 @@ final class StateLoader {
                         .withFormat(format)
                         .withPendingDeletions(pendingDeletions)
                         .withPurges(purges)
+                        .withLinks(unreadable.withStandIns(links))
                         .withReassignments(unreadable.usable(reassignments)),
                 carried,
                 unreadable,

@@ -4,6 +4,8 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.Reassignment;
+import io.tidemark.coordination.cluster.StateWrite;
+import io.tidemark.coordination.cluster.VersionedLink;
 import io.tidemark.coordination.cluster.VersionedPolicy;
 import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.zookeeper.ZkContent;
@@ -15,6 +17,8 @@ import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ import java.util.stream.Stream;
  *   a node of a topic          the topic is not pushed, so brokers keep its logs and do not serve them; its name stays taken
  *   a node of a reassignment   the reassignment stands still, as does one that moves a topic which is left alone
  *   a purge                    it is not carried out, and the topic cannot be restored; a tiered topic of that id is left alone
+ *   a link                     it counts as paused, and cannot be changed; its topics can still be switched
  *   a broker's incarnation     the broker counts as not registered
  *   the brokers' overrides     what a cluster default could delete is kept; brokers cannot be configured, drained or removed
  *   the producer id block      no more producer ids are allocated
@@ -128,6 +133,17 @@ final class UnreadableNodes {
         return new VersionedPolicy(BrokerPolicy.NONE.withConfigs(BrokerPolicy.CLUSTER, unknown), loaded.version());
     }
 
+    /** The loaded links, and a paused one for each that is unreadable: brokers would take a missing link for deleted. */
+    List<VersionedLink> withStandIns(List<VersionedLink> loaded) {
+        MirrorLink.Scope nothing =
+                new MirrorLink.Scope(List.of(), List.of(), List.of(), false, new TreeMap<>(), 0, new TreeMap<>());
+        Stream<VersionedLink> standIns = problems.keySet().stream()
+                .filter(item -> item.startsWith(ZkPaths.CONFIG + "/"))
+                .flatMap(item -> ZkPaths.linkName(item.substring(ZkPaths.CONFIG.length() + 1)).stream())
+                .map(name -> new VersionedLink(new MirrorLink(name, "", nothing, 0, true), StateWrite.NO_NODE));
+        return Stream.concat(loaded.stream(), standIns).toList();
+    }
+
     /** What brokers reported after a restore, without the parts that would be written to an unreadable node. */
     ClusterMark usable(ClusterMark reported) {
         SortedSet<Integer> brokers = new TreeSet<>(reported.brokers());
@@ -205,7 +221,18 @@ final class UnreadableNodes {
             Stream<String> topics = altered.action() == BrokerAction.REMOVE ? topics() : Stream.empty();
             return Stream.concat(Stream.of(ZkPaths.BROKER_POLICY), topics);
         }
-        return Stream.empty();
+        return request instanceof ClusterEvent.MirrorRequested mirror ? itemsOf(mirror.change()) : Stream.empty();
+    }
+
+    private Stream<String> itemsOf(MirrorChange change) {
+        Stream<String> link = MirrorLink.isLegalName(change.link()) && !(change instanceof MirrorChange.Switch)
+                ? Stream.of(ZkPaths.link(change.link()))
+                : Stream.empty();
+        // A topic that is left alone may be one of the link's mirrors.
+        Stream<String> topics = change instanceof MirrorChange.DeleteLink
+                ? topics()
+                : change.topics().stream().map(name -> ZkPaths.TOPICS + "/" + name);
+        return Stream.concat(link, topics);
     }
 
     private Stream<String> topics() {

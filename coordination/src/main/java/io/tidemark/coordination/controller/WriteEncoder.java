@@ -80,6 +80,17 @@ final class WriteEncoder {
             String text = new StoredIdentity(put.clusterId(), put.format()).encode(carry.apply(ZkPaths.CLUSTER_ID));
             return List.of(new ZkOp.SetData(ZkPaths.CLUSTER_ID, text, put.expectedVersion()));
         }
+        return encodeLink(write);
+    }
+
+    private List<ZkOp> encodeLink(StateWrite write) {
+        if (write instanceof StateWrite.PutLink put) {
+            String path = ZkPaths.link(put.link().name());
+            return List.of(put(path, ZkCodec.encodeLink(put.link(), carry.apply(path)), put.expectedVersion()));
+        }
+        if (write instanceof StateWrite.RemoveLink remove) {
+            return List.of(new ZkOp.Delete(ZkPaths.link(remove.name()), remove.expectedVersion()));
+        }
         return encodePendingDeletion(write);
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TierPurge;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.wire.store.v1.AclsNode;
 import io.tidemark.wire.store.v1.BrokerNode;
 import io.tidemark.wire.store.v1.BrokerPolicyNode;
@@ -24,6 +25,7 @@ import io.tidemark.wire.store.v1.ControllerEpochNode;
 import io.tidemark.wire.store.v1.ControllerNode;
 import io.tidemark.wire.store.v1.DeletionNode;
 import io.tidemark.wire.store.v1.IncarnationNode;
+import io.tidemark.wire.store.v1.LinkNode;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
 import io.tidemark.wire.store.v1.PurgeNode;
@@ -184,6 +186,16 @@ public final class ZkCodec {
                 text,
                 PurgeNode.newBuilder(),
                 read -> ZkMessages.purge(TopicId.parse(topicId), read.build()));
+    }
+
+    /** Text of {@link ZkPaths#link}. */
+    public static String encodeLink(MirrorLink link, String carry) {
+        return ZkJson.print(MirrorMessages.link(link), carry);
+    }
+
+    /** Content of {@link ZkPaths#link}. */
+    public static Decoded<MirrorLink> decodeLink(String name, String text) {
+        return decode(ZkPaths.link(name), text, LinkNode.newBuilder(), read -> MirrorMessages.link(name, read.build()));
     }
 
     /** Everything but the topic id, which is the topic node's. */

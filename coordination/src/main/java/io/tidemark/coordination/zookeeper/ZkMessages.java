@@ -184,6 +184,9 @@ final class ZkMessages {
                     .setGeneration(state.tier().generation())
                     .setLossEpoch(state.tier().lossEpoch());
         }
+        if (state.mirror().mode() != MirrorState.Mode.NONE) {
+            node.setMirror(MirrorMessages.mirror(state.mirror()));
+        }
         return node.build();
     }
 
@@ -207,7 +210,7 @@ final class ZkMessages {
                 node.getControllerEpoch(),
                 node.hasMovement() ? movement(node.getMovement(), node.getReplicasList()) : Movement.NONE,
                 node.hasTier() ? tier(node.getTier()) : TierState.NONE,
-                MirrorState.NONE);
+                node.hasMirror() ? MirrorMessages.mirror(node.getMirror()) : MirrorState.NONE);
     }
 
     private static TierState tier(StoredTier stored) {
@@ -323,7 +326,7 @@ final class ZkMessages {
                 .toList();
     }
 
-    private static void require(boolean condition, String problem) {
+    static void require(boolean condition, String problem) {
         if (!condition) {
             throw new IllegalArgumentException(problem);
         }

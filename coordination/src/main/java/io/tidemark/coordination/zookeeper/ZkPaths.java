@@ -1,6 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,6 +23,7 @@ import java.util.OptionalInt;
  * /topics/&lt;topic&gt;/partitions/&lt;n&gt;/state   replicas, leader, ISR, epochs      controller
  * /config/brokers                        drained, removed, overrides        controller
  * /config/groups                         overrides of all groups            any broker, by version
+ * /config/link-&lt;name&gt;                    a link, from format 3 on           controller
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
  * /admin/deletions/&lt;topic id&gt;            who has yet to delete a topic      controller
  * /admin/deletions/&lt;topic id&gt;.tier       a pending purge of its tier        controller
@@ -73,6 +75,7 @@ public final class ZkPaths {
             REASSIGNMENTS);
 
     private static final String PURGE_SUFFIX = ".tier";
+    private static final String LINK_PREFIX = "link-";
 
     private ZkPaths() {}
 
@@ -119,6 +122,19 @@ public final class ZkPaths {
     /** A topic's configuration. */
     public static String topicConfig(String topic) {
         return CONFIG_TOPICS + "/" + segment(topic);
+    }
+
+    /** A link to another cluster. */
+    public static String link(String name) {
+        return CONFIG + "/" + LINK_PREFIX + segment(name);
+    }
+
+    /** The link's name, if that child of {@link #CONFIG} is a {@link #link}. */
+    public static Optional<String> linkName(String childName) {
+        return Optional.of(childName)
+                .filter(name -> name.startsWith(LINK_PREFIX))
+                .map(name -> name.substring(LINK_PREFIX.length()))
+                .filter(MirrorLink::isLegalName);
     }
 
     /** The record of a deletion that some broker has not confirmed. */

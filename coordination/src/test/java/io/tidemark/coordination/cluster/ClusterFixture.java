@@ -190,6 +190,7 @@ final class ClusterFixture {
                 .withPolicy(state.storedPolicy())
                 .withFormat(state.format())
                 .withPurges(state.purges().values())
+                .withLinks(state.storedLinks().values())
                 .withPendingDeletions(state.pendingDeletions().values())
                 .withReassignments(state.reassignments().values());
     }

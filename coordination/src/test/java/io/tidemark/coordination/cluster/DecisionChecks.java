@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
@@ -77,9 +78,9 @@ final class DecisionChecks {
         checkEligible(old.state(), now, decision.notices());
     }
 
-    /** Only a change of the generation skips epochs; the tier state changes only with the leader epoch. */
+    /** Only a mirror and a change of the generation skip epochs; the tier state changes only with the leader epoch. */
     private static void checkEpochs(PartitionState old, PartitionState now) {
-        if (now.tier().generation() == old.tier().generation()) {
+        if (now.tier().generation() == old.tier().generation() && now.mirror().equals(MirrorState.NONE)) {
             assertThat(now.partitionEpoch()).isEqualTo(old.partitionEpoch() + 1);
         } else {
             assertThat(now.partitionEpoch()).isGreaterThan(old.partitionEpoch());

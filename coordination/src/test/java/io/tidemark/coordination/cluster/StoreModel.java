@@ -17,6 +17,7 @@ final class StoreModel {
     private final SortedMap<String, Reassignment> reassignments = new TreeMap<>();
     private final SortedMap<TopicId, PendingDeletion> pendingDeletions = new TreeMap<>();
     private final SortedMap<TopicId, TierPurge> purges = new TreeMap<>();
+    private final SortedMap<String, VersionedLink> links = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
 
     ClusterState load(int controllerEpoch) {
@@ -24,6 +25,7 @@ final class StoreModel {
                         controllerEpoch, incarnations.values(), topics.values(), deleting.values(), producerIds)
                 .withPendingDeletions(pendingDeletions.values())
                 .withPurges(purges.values())
+                .withLinks(links.values())
                 .withReassignments(reassignments.values());
     }
 
@@ -88,6 +90,18 @@ final class StoreModel {
             assertThat(purges.put(create.purge().topicId(), create.purge())).isNull();
         } else if (write instanceof StateWrite.RemovePurge remove) {
             assertThat(purges.remove(remove.purge().topicId())).isEqualTo(remove.purge());
+        } else {
+            applyToLinks(write);
+        }
+    }
+
+    private void applyToLinks(StateWrite write) {
+        if (write instanceof StateWrite.PutLink put) {
+            VersionedLink old = links.put(put.link().name(), new VersionedLink(put.link(), put.expectedVersion() + 1));
+            assertThat(put.expectedVersion()).isEqualTo(old == null ? StateWrite.NO_NODE : old.version());
+        } else if (write instanceof StateWrite.RemoveLink remove) {
+            assertThat(Objects.requireNonNull(links.remove(remove.name())).version())
+                    .isEqualTo(remove.expectedVersion());
         }
     }
 

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.zookeeper.ManualZkSession;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -19,19 +21,37 @@ import io.tidemark.model.TierPurge;
 import io.tidemark.model.TierState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tier states and purges on their way through ZooKeeper to the next controller. */
+/** Tier and mirror states, purges and links on their way through ZooKeeper to the next controller. */
 final class TierNodesTest {
     private static final TopicId ID = new TopicId(7, 7);
+    private static final UUID SOURCE = new UUID(-5, 5);
+    private static final MirrorLink LINK = new MirrorLink(
+            "old",
+            "source-id",
+            new MirrorLink.Scope(
+                    List.of("a.*"),
+                    List.of("ab"),
+                    List.of("g"),
+                    true,
+                    new TreeMap<>(Map.of("CN=a", "a")),
+                    1,
+                    new TreeMap<>(Map.of("retention.ms", "5"))),
+            9,
+            false);
     private static final String FIRST_STATE = ZkPaths.partitionState(new TopicPartition("t", 0));
 
     private final ManualZkSession.Ensemble ensemble = new ManualZkSession.Ensemble();
@@ -102,6 +122,48 @@ final class TierNodesTest {
                 .isInstanceOfSatisfying(
                         Answer.Refused.class,
                         refused -> assertThat(refused.message()).contains(".tier cannot be read"));
+    }
+
+    @Test
+    void shouldLeaveALinkAndALargeMirrorToTheNextControllerAndPushThemTogether() {
+        change(new MirrorChange.CreateLink(LINK));
+        change(new MirrorChange.AddTopic("old", "t", SOURCE, 1_000, new TreeMap<>()));
+        change(new MirrorChange.Truncate("old", "t", new TreeMap<>(Map.of(0, 7L)), Optional.empty()));
+        ClusterState before = state();
+
+        failOver();
+
+        assertThat(state().topics()).isEqualTo(before.topics()).containsKey("t");
+        assertThat(state().links().values()).containsExactly(LINK);
+        assertThat(text(FIRST_STATE)).contains("RESETTING");
+        assertThat(text("/config/link-old")).contains("source-id");
+        assertThat(process.pushed)
+                .filteredOn(push -> !push.update().topics().isEmpty())
+                .isNotEmpty()
+                .allMatch(push -> push.update().links().containsKey("old"));
+    }
+
+    @Test
+    void shouldTakeAnUnreadableLinkForPausedAndStillFailOver() {
+        change(new MirrorChange.CreateLink(LINK));
+        change(new MirrorChange.AddTopic("old", "t", SOURCE, 1, new TreeMap<>()));
+        ensemble.tree().set(anybody, ZkPaths.link("old"), "{", ZkSession.ANY_VERSION);
+
+        failOver();
+
+        assertThat(state().links().values()).singleElement().matches(MirrorLink::isPaused);
+        change(new MirrorChange.Switch("old", List.of("t"), true));
+        assertThat(text(FIRST_STATE)).contains("FAILED_OVER");
+        assertThat(ask(token -> new ClusterEvent.MirrorRequested(
+                        token, new MirrorChange.DeleteLink("old"), ID, 0, Effect.APPLIED)))
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.message()).contains("/config/link-old"));
+    }
+
+    private void change(MirrorChange change) {
+        assertThat(ask(token -> new ClusterEvent.MirrorRequested(token, change, ID, 0, Effect.APPLIED)))
+                .isEqualTo(new Answer.Done());
     }
 
     private void create(int partitions) {

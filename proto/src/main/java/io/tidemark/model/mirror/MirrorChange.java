@@ -13,6 +13,21 @@ public sealed interface MirrorChange {
     /** The name of the link. */
     String link();
 
+    /** The topics that it names. */
+    default List<String> topics() {
+        return List.of();
+    }
+
+    /** A change of one topic. */
+    sealed interface OfTopic extends MirrorChange {
+        String topic();
+
+        @Override
+        default List<String> topics() {
+            return List.of(topic());
+        }
+    }
+
     /** Refused if a different link has the name. */
     record CreateLink(MirrorLink wanted) implements MirrorChange {
         @Override
@@ -35,7 +50,7 @@ public sealed interface MirrorChange {
      * @param configs of a new topic
      */
     record AddTopic(String link, String topic, UUID sourceTopicId, int partitions, SortedMap<String, String> configs)
-            implements MirrorChange {
+            implements OfTopic {
         public AddTopic {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         }
@@ -57,7 +72,7 @@ public sealed interface MirrorChange {
      *
      * @param offsets by partition; each above the partition's end
      */
-    record Restart(String link, String topic, SortedMap<Integer, Long> offsets) implements MirrorChange {
+    record Restart(String link, String topic, SortedMap<Integer, Long> offsets) implements OfTopic {
         public Restart {
             offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
         }
@@ -70,14 +85,15 @@ public sealed interface MirrorChange {
      * @param sourceTopicId a new one, only with offset 0 for every partition
      */
     record Truncate(String link, String topic, SortedMap<Integer, Long> offsets, Optional<UUID> sourceTopicId)
-            implements MirrorChange {
+            implements OfTopic {
         public Truncate {
             offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
         }
     }
 
     /**
-     * Makes mirrors take writes. All partitions of a topic get the same first own epoch. Refused while one of them resets.
+     * Makes mirrors take writes. All partitions of a topic get the same first own epoch. Refused while one of them resets. A
+     * failover also applies to a promoted topic, which keeps its first own epoch.
      *
      * @param isFailover without a proof that the source has nothing more
      */
@@ -92,8 +108,7 @@ public sealed interface MirrorChange {
      *
      * @param offsets for every partition, where it is truncated first
      */
-    record Reverse(String link, String topic, UUID sourceTopicId, SortedMap<Integer, Long> offsets)
-            implements MirrorChange {
+    record Reverse(String link, String topic, UUID sourceTopicId, SortedMap<Integer, Long> offsets) implements OfTopic {
         public Reverse {
             offsets = Collections.unmodifiableSortedMap(new TreeMap<>(offsets));
         }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A link copies topics from one source.
@@ -14,6 +15,17 @@ import java.util.TreeMap;
  * @param isPaused nothing is copied, neither records nor topics, settings, ACLs or offsets
  */
 public record MirrorLink(String name, String sourceClusterId, Scope scope, long bytesPerSecond, boolean isPaused) {
+    /** What {@link #isLegalName} asks, for messages. */
+    public static final String NAME_RULE =
+            "a link's name has 1 to 64 of a-z A-Z 0-9 . _ - and begins with a letter or a digit";
+
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}");
+
+    /** Whether a link may be called so. The name becomes part of a file's and of a ZooKeeper node's. */
+    public static boolean isLegalName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
     /**
      * What a link copies, and how. Patterns are RE2's, and match whole names.
      *

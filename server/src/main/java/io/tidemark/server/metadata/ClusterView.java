@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param policy what operators have decided about brokers
  * @param topicNames the name of each topic, by id
  * @param format the highest {@link StorageFormat} that this broker has seen the cluster have, also before the first push
+ * @param links by name; the same instance while no link changes
  */
 public record ClusterView(
         int controllerId,
@@ -33,7 +34,8 @@ public record ClusterView(
         SortedMap<String, TopicState> topics,
         BrokerPolicy policy,
         SortedMap<TopicId, String> topicNames,
-        int format) {
+        int format,
+        SortedMap<String, MirrorLink> links) {
     /** Before the controller has spoken. */
     public static final ClusterView EMPTY =
             new ClusterView(-1, -1, new TreeMap<>(), new TreeMap<>(), BrokerPolicy.NONE);
@@ -51,13 +53,21 @@ public record ClusterView(
             SortedMap<Integer, BrokerRegistration> brokers,
             SortedMap<String, TopicState> topics,
             BrokerPolicy policy) {
-        this(controllerId, controllerEpoch, brokers, topics, policy, index(topics), StorageFormat.FIRST);
+        this(
+                controllerId,
+                controllerEpoch,
+                brokers,
+                topics,
+                policy,
+                index(topics),
+                StorageFormat.FIRST,
+                Collections.emptySortedMap());
     }
 
     /** This view with at least that storage format. */
     public ClusterView withFormat(int atLeast) {
         return new ClusterView(
-                controllerId, controllerEpoch, brokers, topics, policy, topicNames, Math.max(format, atLeast));
+                controllerId, controllerEpoch, brokers, topics, policy, topicNames, Math.max(format, atLeast), links);
     }
 
     /** The view after {@code update}: replaced when it is full, else merged partition by partition. */
@@ -90,12 +100,8 @@ public record ClusterView(
                 next,
                 told,
                 names,
-                Math.max(format, update.format()));
-    }
-
-    /** By name. */
-    public SortedMap<String, MirrorLink> links() {
-        return Collections.emptySortedMap();
+                Math.max(format, update.format()),
+                update.links().equals(links) ? links : update.links());
     }
 
     /** The topic that has the id. */

@@ -62,7 +62,14 @@ public final class RefusedLeaderships {
         if (!corrected.isEmpty()) {
             metadata.apply(
                     new ClusterUpdate(
-                            false, update.brokers(), update.controllerId(), corrected, List.of(), update.policy()),
+                            false,
+                            update.brokers(),
+                            update.controllerId(),
+                            corrected,
+                            List.of(),
+                            update.policy(),
+                            update.format(),
+                            update.links()),
                     metadata.view().controllerEpoch());
         }
         return refused.size();

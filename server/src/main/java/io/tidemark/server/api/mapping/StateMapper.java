@@ -3,6 +3,7 @@ package io.tidemark.server.api.mapping;
 import io.tidemark.core.config.StoredSettings;
 import io.tidemark.mapping.CapacityMapper;
 import io.tidemark.mapping.ListenersMapper;
+import io.tidemark.mapping.MirrorLinkMapper;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
@@ -16,6 +17,7 @@ import io.tidemark.model.TierState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.wire.internal.v1.ConfigOverrides;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,7 @@ public final class StateMapper {
                 .setControllerId(update.controllerId());
         update.brokers().values().forEach(broker -> wire.addBrokers(toWire(broker)));
         update.topics().forEach(topic -> wire.addTopics(toWire(topic)));
+        update.links().values().forEach(link -> wire.addLinks(MirrorLinkMapper.toWire(link)));
         update.deletedTopics()
                 .forEach(topic -> wire.addDeletedTopicsBuilder()
                         .setName(topic.name())
@@ -52,6 +55,8 @@ public final class StateMapper {
         wire.getDeletedTopicsList()
                 .forEach(topic -> deleted.add(
                         new ClusterUpdate.DeletedTopic(topic.getName(), TopicId.parse(topic.getTopicId()))));
+        SortedMap<String, MirrorLink> links = new TreeMap<>();
+        wire.getLinksList().forEach(link -> links.put(link.getName(), MirrorLinkMapper.fromWire(link)));
         return new ClusterUpdate(
                 wire.getFull(),
                 brokers,
@@ -59,7 +64,8 @@ public final class StateMapper {
                 topics,
                 deleted,
                 fromWire(wire.getPolicy()),
-                StorageFormat.orFirst(wire.getFormat()));
+                StorageFormat.orFirst(wire.getFormat()),
+                links);
     }
 
     public static io.tidemark.wire.internal.v1.PartitionState toWire(PartitionState state) {
@@ -86,6 +92,9 @@ public final class StateMapper {
                     .setGeneration(state.tier().generation())
                     .setLossEpoch(state.tier().lossEpoch());
         }
+        if (state.mirror().mode() != MirrorState.Mode.NONE) {
+            wire.setMirror(MirrorLinkMapper.toWire(state.mirror()));
+        }
         return wire.build();
     }
 
@@ -106,7 +115,7 @@ public final class StateMapper {
                         ? new TierState(
                                 wire.getTier().getGeneration(), wire.getTier().getLossEpoch())
                         : TierState.NONE,
-                MirrorState.NONE);
+                MirrorLinkMapper.fromWire(wire.getMirror()));
     }
 
     private static Movement fromWire(io.tidemark.wire.internal.v1.Movement wire) {
