@@ -280,6 +280,11 @@ public final class ReplicaMirror {
         return low;
     }
 
+    /** Whether nothing shows that it ever had a batch, as after a power loss has torn the log below its recorded start. */
+    boolean hasNoEpoch() {
+        return logEnd != null && logEnd.lastEpoch() < 0;
+    }
+
     /** Whether a record with that value is at the offset, or was and has been deleted or superseded since. */
     public boolean holds(long offset, String value) {
         if (offset < startOffset() || isUnreadable(offset)) {

@@ -405,7 +405,7 @@ public final class RunChecks {
             disasters.settled(brokerId);
             accountable.forEach((partition, each) -> {
                 ReplicaMirror mirror = mirrors.of(partition, brokerId);
-                each.destroyed(brokerId, batch -> mirror == null || !mirror.holds(batch));
+                each.destroyed(brokerId, batch -> mirror == null || mirror.hasNoEpoch() || !mirror.holds(batch));
             });
         }
     }
