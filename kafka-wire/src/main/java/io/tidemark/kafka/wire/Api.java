@@ -2,6 +2,7 @@ package io.tidemark.kafka.wire;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The codec of one Kafka API. Thread-safe.
@@ -41,5 +42,10 @@ public interface Api<Q, R> {
     /** The same for a client that is not throttled. */
     default List<ByteBuffer> writeResponse(int correlationId, int version, R response) {
         return writeResponse(correlationId, version, 0, response);
+    }
+
+    /** The client's side, in the same versions. Only the APIs that a link calls have one. */
+    default Optional<ClientCodec<Q, R>> client() {
+        return Optional.empty();
     }
 }

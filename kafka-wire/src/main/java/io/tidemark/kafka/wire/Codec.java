@@ -2,6 +2,7 @@ package io.tidemark.kafka.wire;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -17,13 +18,39 @@ public record Codec<Q, R>(
         int maxVersion,
         int firstFlexibleVersion,
         Function<WireReader, Q> reader,
-        BiConsumer<R, WireWriter> writer)
+        BiConsumer<R, WireWriter> writer,
+        Optional<ClientCodec<Q, R>> client)
         implements Api<Q, R> {
     /** The {@code firstFlexibleVersion} of an API that has none. */
     public static final int NEVER_FLEXIBLE = Integer.MAX_VALUE;
 
     private static final int PRODUCE = 0;
-    private static final int API_VERSIONS = 18;
+    static final int API_VERSIONS = 18;
+
+    /** Without a client's side. */
+    public Codec(
+            int key,
+            String name,
+            int minVersion,
+            int maxVersion,
+            int firstFlexibleVersion,
+            Function<WireReader, Q> reader,
+            BiConsumer<R, WireWriter> writer) {
+        this(key, name, minVersion, maxVersion, firstFlexibleVersion, reader, writer, Optional.empty());
+    }
+
+    /** The same API with a client's side. */
+    public Codec<Q, R> withClient(BiConsumer<Q, WireWriter> requestWriter, Function<WireReader, R> responseReader) {
+        return new Codec<>(
+                key,
+                name,
+                minVersion,
+                maxVersion,
+                firstFlexibleVersion,
+                reader,
+                writer,
+                Optional.of(new ClientCodec<>(this, requestWriter, responseReader)));
+    }
 
     /** librdkafka stops compressing unless Produce is advertised from version 0 (KAFKA-18659). */
     @Override
@@ -46,9 +73,7 @@ public record Codec<Q, R>(
 
     @Override
     public List<ByteBuffer> writeResponse(int correlationId, int version, int throttleTimeMs, R response) {
-        if (version < minVersion || version > maxVersion) {
-            throw new IllegalArgumentException(unsupported(version));
-        }
+        requireVersion(version);
         WireWriter out = new WireWriter(version, version >= firstFlexibleVersion, throttleTimeMs);
         out.int32(0).int32(correlationId);
         // A client reads the header of ApiVersions before it knows which versions the broker has.
@@ -63,6 +88,12 @@ public record Codec<Q, R>(
     @Override
     public String toString() {
         return name;
+    }
+
+    void requireVersion(int version) {
+        if (version < minVersion || version > maxVersion) {
+            throw new IllegalArgumentException(unsupported(version));
+        }
     }
 
     private String unsupported(int version) {

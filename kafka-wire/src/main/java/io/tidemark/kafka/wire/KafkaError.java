@@ -1,5 +1,9 @@
 package io.tidemark.kafka.wire;
 
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** The error codes that a broker sends to clients, under Kafka's names. */
 public enum KafkaError {
     UNKNOWN_SERVER_ERROR(-1),
@@ -104,10 +108,18 @@ public enum KafkaError {
     INVALID_REGULAR_EXPRESSION(128),
     REBOOTSTRAP_REQUIRED(129);
 
+    private static final Map<Integer, KafkaError> BY_CODE =
+            Stream.of(values()).collect(Collectors.toMap(KafkaError::code, error -> error));
+
     private final int code;
 
     KafkaError(int code) {
         this.code = code;
+    }
+
+    /** {@link #UNKNOWN_SERVER_ERROR} for a code that is not listed, as in Kafka's client. */
+    static KafkaError of(int code) {
+        return BY_CODE.getOrDefault(code, UNKNOWN_SERVER_ERROR);
     }
 
     /** The number on the wire. */

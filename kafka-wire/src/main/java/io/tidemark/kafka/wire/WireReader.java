@@ -10,25 +10,50 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of one request, in time and memory linear in its size. Every method throws
+ * Reads the fields of one message, in time and memory linear in its size. Every method throws
  * {@link MalformedRequestException} if the frame does not hold such a field.
  */
 public final class WireReader {
     /** The most elements that all the arrays of one request may have together. */
     public static final int MAX_ELEMENTS = 100_000;
 
+    /** The most heap that one response may take, by an estimate that errs upwards. Record batches take none. */
+    public static final long MAX_RESPONSE_HEAP_BYTES = 128L << 20;
+
+    /** The estimate for a structure, a list or a string, without what it refers to. */
+    private static final int OBJECT_BYTES = 72;
+
+    /** The estimate for a boxed number and its place in a list. */
+    private static final int ELEMENT_BYTES = 24;
+
     private final ByteBuffer frame;
     private final int version;
     private final boolean flexible;
-    private int elementsLeft = MAX_ELEMENTS;
+    private final String kind;
+    private int elementsLeft;
+    private long heapBytesLeft;
 
+    /** For a request. */
     WireReader(ByteBuffer frame, int version, boolean flexible) {
+        this(frame, version, flexible, "request", MAX_ELEMENTS, Long.MAX_VALUE);
+    }
+
+    private WireReader(
+            ByteBuffer frame, int version, boolean flexible, String kind, int maxElements, long maxHeapBytes) {
+        this.kind = kind;
+        this.elementsLeft = maxElements;
+        this.heapBytesLeft = maxHeapBytes;
         this.frame = frame;
         this.version = version;
         this.flexible = flexible;
     }
 
-    /** Whether the request's version is {@code first} or newer. */
+    /** Responses have far more elements than requests, so their limit is one of memory. */
+    static WireReader ofResponse(ByteBuffer frame, int version, boolean flexible) {
+        return new WireReader(frame, version, flexible, "response", Integer.MAX_VALUE, MAX_RESPONSE_HEAP_BYTES);
+    }
+
+    /** Whether the message's version is {@code first} or newer. */
     public boolean since(int first) {
         return version >= first;
     }
@@ -57,6 +82,17 @@ public final class WireReader {
         return new UUID(int64(), int64());
     }
 
+    public KafkaError error() {
+        return KafkaError.of(int16());
+    }
+
+    /** Skips a response's {@code throttle_time_ms}, which it has from version {@code first}. Brokers enforce that time themselves. */
+    public void skipThrottleTime(int first) {
+        if (since(first)) {
+            int32();
+        }
+    }
+
     public String string() {
         return required(nullableString(), "a string");
     }
@@ -70,12 +106,14 @@ public final class WireReader {
         if (length <= 0) {
             return length == 0 ? "" : null;
         }
+        charge(OBJECT_BYTES + (long) Character.BYTES * length);
         return new String(copy(length), StandardCharsets.UTF_8);
     }
 
     /** Returns a copy. */
     public byte[] bytes() {
         ByteBuffer slice = required(nullableRecords(), "a byte array");
+        charge(slice.remaining());
         byte[] bytes = new byte[slice.remaining()];
         slice.get(bytes);
         return bytes;
@@ -87,6 +125,7 @@ public final class WireReader {
         if (length < 0) {
             return null;
         }
+        charge(OBJECT_BYTES);
         ByteBuffer slice = frame.slice(frame.position(), length);
         frame.position(frame.position() + length);
         return slice;
@@ -112,12 +151,34 @@ public final class WireReader {
 
     /** Reads one structure that may be null, and skips its tagged fields. */
     public <T> @Nullable T nullableStruct(Function<WireReader, T> fields) {
-        if (int8() < 0) {
-            return null;
-        }
+        return int8() < 0 ? null : struct(fields);
+    }
+
+    /** Reads one structure, and skips its tagged fields. */
+    public <T> T struct(Function<WireReader, T> fields) {
+        charge(OBJECT_BYTES);
         T value = fields.apply(this);
         skipTags();
         return value;
+    }
+
+    /** Reads a tagged field of the current structure; null if it is absent. Call it after all other fields. */
+    public <T> @Nullable T tag(int number, Function<WireReader, T> value) {
+        int start = frame.position();
+        int limit = frame.limit();
+        T found = null;
+        for (int left = flexible ? varint() : 0; left > 0 && found == null; left--) {
+            int tag = varint();
+            int size = checked(varint(), "a tagged field");
+            if (tag == number) {
+                frame.limit(frame.position() + size);
+                found = value.apply(this);
+            } else {
+                frame.position(frame.position() + size);
+            }
+        }
+        frame.limit(limit).position(start);
+        return found;
     }
 
     void skipTags() {
@@ -141,15 +202,21 @@ public final class WireReader {
             throw new MalformedRequestException("the request has more than " + MAX_ELEMENTS + " array elements");
         }
         elementsLeft -= count;
-        // The count is only the client's claim, so the list grows with what is really there.
+        charge(OBJECT_BYTES + (long) ELEMENT_BYTES * count);
+        // The count is only the sender's claim, so the list grows with what is really there.
         List<T> elements = new ArrayList<>(1);
         for (int i = 0; i < count; i++) {
-            elements.add(element.apply(this));
-            if (tagged) {
-                skipTags();
-            }
+            elements.add(tagged ? struct(element) : element.apply(this));
         }
         return Collections.unmodifiableList(elements);
+    }
+
+    private void charge(long heapBytes) {
+        heapBytesLeft -= heapBytes;
+        if (heapBytesLeft < 0) {
+            throw new MalformedRequestException(
+                    "the response would take more than " + (MAX_RESPONSE_HEAP_BYTES >> 20) + " MiB of heap");
+        }
     }
 
     private int length(String what) {
@@ -186,7 +253,7 @@ public final class WireReader {
 
     private ByteBuffer need(int bytes) {
         if (frame.remaining() < bytes) {
-            throw new MalformedRequestException("the frame ends before the request does");
+            throw new MalformedRequestException("the frame ends before the " + kind + " does");
         }
         return frame;
     }

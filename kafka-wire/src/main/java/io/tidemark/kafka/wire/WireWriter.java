@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of one response into a list of buffers. Record batches become pieces of their own. */
+/** Writes the fields of one message into a list of buffers. Record batches become pieces of their own. */
 public final class WireWriter {
     private static final int FIRST_BUFFER_BYTES = 256;
     private static final int MAX_BUFFER_BYTES = 64 * 1024;
@@ -31,7 +31,7 @@ public final class WireWriter {
         this.flexible = flexible;
     }
 
-    /** Whether the response's version is {@code first} or newer. */
+    /** Whether the message's version is {@code first} or newer. */
     public boolean since(int first) {
         return version >= first;
     }
@@ -126,10 +126,28 @@ public final class WireWriter {
         return this;
     }
 
+    public WireWriter int64s(List<Long> values) {
+        length(values.size());
+        values.forEach(this::int64);
+        return this;
+    }
+
     public WireWriter strings(List<String> values) {
         length(values.size());
         values.forEach(this::string);
         return this;
+    }
+
+    public WireWriter nullableStrings(@Nullable List<String> values) {
+        return values == null ? length(-1) : strings(values);
+    }
+
+    /** The element of a list for which this version has a single field; throws {@link IllegalArgumentException} unless there is one. */
+    public <T> T only(List<T> values) {
+        if (values.size() != 1) {
+            throw new IllegalArgumentException("version " + version + " takes one element, not " + values.size());
+        }
+        return values.get(0);
     }
 
     /** Writes a structure: its fields, then its tagged fields. */

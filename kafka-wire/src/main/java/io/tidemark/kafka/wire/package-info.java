@@ -1,2 +1,2 @@
-/** Kafka's wire protocol, as a server needs it: requests are read and responses written. No I/O, no dependencies. */
+/** Kafka's wire protocol: a server's side of every API, and a client's side of those that a link calls. No I/O, no dependencies. */
 package io.tidemark.kafka.wire;

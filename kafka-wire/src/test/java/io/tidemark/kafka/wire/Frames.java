@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** Writes requests and reads responses with kafka-clients. */
+/** Writes and reads frames with kafka-clients. */
 final class Frames {
     static final int CORRELATION_ID = 0x01020304;
     static final String CLIENT_ID = "client-é";
@@ -36,6 +36,38 @@ final class Frames {
             header.unknownTaggedFields().add(new RawTaggedField(200, new byte[3]));
         }
         return join(List.of(bytes(header, headerVersion), bytes(body, version)));
+    }
+
+    /** A response without its length prefix. A flexible header has an unknown tag. */
+    static ByteBuffer response(ApiMessage body, int version) {
+        short headerVersion = ApiMessageType.fromApiKey(body.apiKey()).responseHeaderVersion((short) version);
+        ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(CORRELATION_ID);
+        if (headerVersion >= 1) {
+            header.unknownTaggedFields().add(new RawTaggedField(200, new byte[3]));
+        }
+        return join(List.of(bytes(header, headerVersion), bytes(body, version)));
+    }
+
+    /** Also checks the length prefix and the header, and that no byte is left over. */
+    static ApiMessage request(Api<?, ?> api, int version, List<ByteBuffer> pieces) {
+        ByteBuffer frame = join(pieces);
+        assertThat(frame.getInt()).isEqualTo(frame.remaining());
+        ByteBufferAccessor in = new ByteBufferAccessor(frame);
+        assertThat(new RequestHeaderData(in, type(api).requestHeaderVersion((short) version)))
+                .isEqualTo(new RequestHeaderData()
+                        .setRequestApiKey((short) api.key())
+                        .setRequestApiVersion((short) version)
+                        .setCorrelationId(CORRELATION_ID)
+                        .setClientId(CLIENT_ID));
+        ApiMessage body = type(api).newRequest();
+        body.read(in, (short) version);
+        assertThat(frame.remaining()).as("bytes left").isZero();
+        return body;
+    }
+
+    /** Reads a response as a link does. */
+    static <R> R readResponse(Api<?, R> api, int version, ByteBuffer frame) {
+        return api.client().orElseThrow().readResponse(frame, CORRELATION_ID, version);
     }
 
     /** Reads a request as the listener does. */

@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class KafkaCompatibilityTest {
     private static final long SEED = Long.getLong("tidemark.seed", 482);
     private static final int ROUNDS = 20;
+    private static final String READ_RESPONSE = " response that was read, v";
     private static final Pattern UNDERSCORE = Pattern.compile("_(.)");
 
     /** Tagged fields that our records leave out on purpose. */
@@ -119,6 +121,62 @@ final class KafkaCompatibilityTest {
         }
     }
 
+    static List<Api<?, ?>> clientApis() {
+        return Apis.ALL.stream().filter(api -> api.client().isPresent()).toList();
+    }
+
+    /** The record comes from our reader, which {@link #shouldReadWhatKafkaWrites} checks. */
+    @ParameterizedTest
+    @MethodSource("clientApis")
+    void shouldWriteRequestsThatKafkaReads(Api<Object, ?> api) throws ReflectiveOperationException {
+        for (int version = api.minVersion(); version <= api.maxVersion(); version++) {
+            for (int round = 0; round < ROUNDS; round++) {
+                Object sent = Frames.read(api, Frames.request(random.request(api, version), version));
+
+                ApiMessage read = Frames.request(
+                        api,
+                        version,
+                        api.client()
+                                .orElseThrow()
+                                .writeRequest(Frames.CORRELATION_ID, version, Frames.CLIENT_ID, sent));
+
+                Map<String, @Nullable Object> expected = components(sent);
+                toOlderRequest(api, version, expected);
+                compareStruct(
+                        api + "Request v" + version,
+                        expected,
+                        read,
+                        Frames.type(api).requestSchemas()[version]);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("clientApis")
+    void shouldReadResponsesThatKafkaWrites(Api<?, ?> api) throws ReflectiveOperationException {
+        for (int version = api.minVersion(); version <= api.maxVersion(); version++) {
+            for (int round = 0; round < ROUNDS; round++) {
+                ApiMessage sent = random.response(api, version);
+
+                Map<String, @Nullable Object> read =
+                        components(Frames.readResponse(api, version, Frames.response(sent, version)));
+
+                if (api.name().equals("FindCoordinator") && version < 4) {
+                    read = removeOnly(read, "coordinators");
+                    assertThat(read.remove("key")).isEqualTo("");
+                } else if (api.name().equals("OffsetFetch") && version < 8) {
+                    read = removeOnly(read, "groups");
+                    assertThat(read.remove("groupId")).isEqualTo("");
+                }
+                compareStruct(
+                        api + READ_RESPONSE + version,
+                        read,
+                        sent,
+                        Frames.type(api).responseSchemas()[version]);
+            }
+        }
+    }
+
     @Test
     void shouldNumberErrorsAsKafkaDoes() {
         for (KafkaError error : KafkaError.values()) {
@@ -170,16 +228,22 @@ final class KafkaCompatibilityTest {
 
     private static void compareStruct(String path, Map<String, @Nullable Object> ours, Message kafkas, Schema schema)
             throws ReflectiveOperationException {
-        boolean isRequest = path.contains("Request v");
+        boolean wasRead = path.contains("Request v") || path.contains(READ_RESPONSE);
         Map<String, Type> fields = fields(schema);
+        if (path.contains(READ_RESPONSE)) {
+            fields.remove("throttleTimeMs");
+            ours.remove("fileBytes");
+        }
         fields.keySet().removeIf(name -> OMITTED.contains(kafkas.getClass().getSimpleName() + "." + name));
         same(path + " has all of " + fields.keySet(), ours.keySet().containsAll(fields.keySet()), true);
-        if (!isRequest) {
+        if (!wasRead) {
             same(path + " unknown tags", List.of(), kafkas.unknownTaggedFields());
         }
-        // In a request, the components that this version lacks must have Kafka's defaults.
-        for (String name : isRequest ? ours.keySet() : fields.keySet()) {
-            if (kafkas instanceof OffsetFetchRequestData.OffsetFetchRequestTopic && name.equals("topicId")) {
+        // In what was read, the components that this version lacks must have Kafka's defaults.
+        for (String name : wasRead ? ours.keySet() : fields.keySet()) {
+            if ((kafkas instanceof OffsetFetchRequestData.OffsetFetchRequestTopic
+                            || kafkas instanceof OffsetFetchResponseData.OffsetFetchResponseTopic)
+                    && name.equals("topicId")) {
                 // Before version 8 Kafka has another class for a topic, without an id.
                 same(path + "." + name, ours.get(name), new UUID(0, 0));
                 continue;
@@ -195,6 +259,8 @@ final class KafkaCompatibilityTest {
             same(path, absentTag.getClass().getConstructor().newInstance(), absentTag);
         } else if (ours == null && path.matches(".*Response.*\\.(name|protocolName)") && !type.isNullable()) {
             same(path, "", kafkas);
+        } else if (kafkas == null && path.contains(READ_RESPONSE) && path.endsWith(".records")) {
+            same(path, ours, ByteBuffer.allocate(0));
         } else if (ours != null && kafkas instanceof Message struct) {
             compareStruct(path, components(ours), struct, (Schema) type);
         } else if (ours instanceof List<?> list && kafkas instanceof Collection<?> elements) {

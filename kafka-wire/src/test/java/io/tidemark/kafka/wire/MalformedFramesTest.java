@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +63,30 @@ final class MalformedFramesTest {
                     .isTrue();
             for (int i = 1; i < MUTANTS_PER_REQUEST; i++) {
                 refused += isRefused(api, damage(valid)) ? 1 : 0;
+            }
+        }
+        assertThat(refused).as("both outcomes are common").isBetween(FRAMES / 10, FRAMES * 9 / 10);
+    }
+
+    @Test
+    void shouldReadOrRefuseDamagedResponses() {
+        System.out.println("-Dtidemark.seed=" + SEED);
+        RandomMessages messages = new RandomMessages(random);
+        List<Api<?, ?>> apis = KafkaCompatibilityTest.clientApis();
+        int refused = 0;
+        for (int done = 0; done < FRAMES; done += MUTANTS_PER_REQUEST) {
+            Api<?, ?> api = apis.get(random.nextInt(apis.size()));
+            int version = random.nextInt(api.minVersion(), api.maxVersion() + 1);
+            byte[] valid =
+                    Frames.response(messages.response(api, version), version).array();
+            Consumer<ByteBuffer> reader = frame -> Frames.readResponse(api, version, frame);
+            for (int length : List.of(random.nextInt(valid.length), valid.length + random.nextInt(1, 100))) {
+                assertThat(isRefused(api, Arrays.copyOf(valid, length), reader, MalformedResponseException.class))
+                        .as("%d bytes in place of %d are refused", length, valid.length)
+                        .isTrue();
+            }
+            for (int i = 1; i < MUTANTS_PER_REQUEST; i++) {
+                refused += isRefused(api, damage(valid), reader, MalformedResponseException.class) ? 1 : 0;
             }
         }
         assertThat(refused).as("both outcomes are common").isBetween(FRAMES / 10, FRAMES * 9 / 10);
@@ -125,12 +150,16 @@ final class MalformedFramesTest {
         return frame;
     }
 
+    private static boolean isRefused(Api<?, ?> api, byte[] request) {
+        return isRefused(api, request, frame -> Frames.read(api, frame), MalformedRequestException.class);
+    }
+
     /** Fails on any other exception, and on too much allocation. */
-    private static boolean isRefused(Api<?, ?> api, byte[] frame) {
+    private static boolean isRefused(Api<?, ?> api, byte[] frame, Consumer<ByteBuffer> reader, Class<?> refusal) {
         // The first reading may load classes, so the second is measured.
-        throwsMalformed(api, frame);
+        throwsMalformed(api, frame, reader, refusal);
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        boolean refused = throwsMalformed(api, frame);
+        boolean refused = throwsMalformed(api, frame, reader, refusal);
         long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(allocated)
                 .as("bytes allocated for %s of %d bytes", api, frame.length)
@@ -138,13 +167,14 @@ final class MalformedFramesTest {
         return refused;
     }
 
-    private static boolean throwsMalformed(Api<?, ?> api, byte[] frame) {
+    private static boolean throwsMalformed(Api<?, ?> api, byte[] frame, Consumer<ByteBuffer> reader, Class<?> refusal) {
         try {
-            Frames.read(api, ByteBuffer.wrap(frame));
+            reader.accept(ByteBuffer.wrap(frame));
             return false;
-        } catch (MalformedRequestException expected) {
-            return true;
         } catch (RuntimeException e) {
+            if (refusal.isInstance(e)) {
+                return true;
+            }
             throw new AssertionError(api + " " + HexFormat.of().formatHex(frame), e);
         }
     }

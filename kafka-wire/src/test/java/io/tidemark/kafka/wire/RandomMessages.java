@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Draws Kafka's requests from its schemas, and our responses from their records' components. */
+/** Draws Kafka's messages from its schemas, and our responses from their records' components. */
 final class RandomMessages {
     private static final int[] CODE_POINTS = "abcXYZ019._- \0é潮🌊".codePoints().toArray();
 
@@ -34,12 +34,19 @@ final class RandomMessages {
     }
 
     ApiMessage request(Api<?, ?> api, int version) {
-        Struct struct = struct(Frames.type(api).requestSchemas()[version]);
+        return fill(Frames.type(api).newRequest(), Frames.type(api).requestSchemas()[version], version);
+    }
+
+    ApiMessage response(Api<?, ?> api, int version) {
+        return fill(Frames.type(api).newResponse(), Frames.type(api).responseSchemas()[version], version);
+    }
+
+    private ApiMessage fill(ApiMessage message, Schema schema, int version) {
+        Struct struct = struct(schema);
         ByteBuffer bytes = ByteBuffer.allocate(struct.sizeOf());
         struct.writeTo(bytes);
-        ApiMessage request = Frames.type(api).newRequest();
-        request.read(new ByteBufferAccessor(bytes.flip()), (short) version);
-        return request;
+        message.read(new ByteBufferAccessor(bytes.flip()), (short) version);
+        return message;
     }
 
     /** Fills every component, whether or not a version has it. */
@@ -83,9 +90,15 @@ final class RandomMessages {
     private Struct struct(Schema schema) {
         Struct struct = new Struct(schema);
         for (BoundField field : schema.fields()) {
-            struct.set(field, kafkas(field.def.type));
+            struct.set(field, field.def.name.equals("error_code") ? errorCode() : kafkas(field.def.type));
         }
         return struct;
+    }
+
+    /** Not UNSUPPORTED_VERSION, which changes the layout of ApiVersions. */
+    private Object errorCode() {
+        KafkaError error = KafkaError.values()[random.nextInt(KafkaError.values().length)];
+        return (short) (error == KafkaError.UNSUPPORTED_VERSION ? 0 : error.code());
     }
 
     private @Nullable Object kafkas(Type type) {

@@ -7,12 +7,14 @@ import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** ApiVersions: the versions that the broker supports. */
 public final class ApiVersionsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(18, "ApiVersions", 0, 5, 3, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    18, "ApiVersions", 0, 5, 3, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private ApiVersionsMessages() {}
 
@@ -28,6 +30,15 @@ public final class ApiVersionsMessages {
                     in.since(3) ? in.string() : "",
                     in.since(5) ? in.nullableString() : null,
                     in.since(5) ? in.int32() : -1);
+        }
+
+        private void write(WireWriter out) {
+            if (out.since(3)) {
+                out.string(clientSoftwareName).string(clientSoftwareVersion);
+            }
+            if (out.since(5)) {
+                out.nullableString(clusterId).int32(nodeId);
+            }
         }
     }
 
@@ -54,6 +65,18 @@ public final class ApiVersionsMessages {
                 out.tag(2, tag -> tag.structs(finalizedFeatures, FinalizedFeature::write));
             }
         }
+
+        private static Response read(WireReader in) {
+            KafkaError error = in.error();
+            List<ApiVersion> apiKeys = in.structs(ApiVersion::read);
+            in.skipThrottleTime(1);
+            return new Response(
+                    error,
+                    apiKeys,
+                    Objects.requireNonNullElse(in.tag(0, tag -> tag.structs(SupportedFeature::read)), List.of()),
+                    Objects.requireNonNullElse(in.tag(1, WireReader::int64), -1L),
+                    Objects.requireNonNullElse(in.tag(2, tag -> tag.structs(FinalizedFeature::read)), List.of()));
+        }
     }
 
     /** The levels of a feature that this broker has. Before version 4, clients fail on a minimum of 0 (KAFKA-17011). */
@@ -61,12 +84,20 @@ public final class ApiVersionsMessages {
         private void write(WireWriter out) {
             out.string(name).int16(minVersion).int16(maxVersion);
         }
+
+        private static SupportedFeature read(WireReader in) {
+            return new SupportedFeature(in.string(), in.int16(), in.int16());
+        }
     }
 
     /** The level of a feature that the cluster uses. */
     public record FinalizedFeature(String name, int maxVersionLevel, int minVersionLevel) {
         private void write(WireWriter out) {
             out.string(name).int16(maxVersionLevel).int16(minVersionLevel);
+        }
+
+        private static FinalizedFeature read(WireReader in) {
+            return new FinalizedFeature(in.string(), in.int16(), in.int16());
         }
     }
 
@@ -79,6 +110,10 @@ public final class ApiVersionsMessages {
 
         private void write(WireWriter out) {
             out.int16(apiKey).int16(minVersion).int16(maxVersion);
+        }
+
+        private static ApiVersion read(WireReader in) {
+            return new ApiVersion(in.int16(), in.int16(), in.int16());
         }
     }
 

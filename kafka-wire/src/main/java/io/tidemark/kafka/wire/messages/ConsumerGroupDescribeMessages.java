@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** ConsumerGroupDescribe: the state and the members of KIP-848 groups. */
 public final class ConsumerGroupDescribeMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(69, "ConsumerGroupDescribe", 0, 1, 0, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    69, "ConsumerGroupDescribe", 0, 1, 0, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private ConsumerGroupDescribeMessages() {}
 
@@ -21,12 +22,21 @@ public final class ConsumerGroupDescribeMessages {
         private static Request read(WireReader in) {
             return new Request(in.array(WireReader::string), in.bool());
         }
+
+        private void write(WireWriter out) {
+            out.strings(groupIds).bool(includeAuthorizedOperations);
+        }
     }
 
     /** One result for each group of the request. */
     public record Response(List<Group> groups) {
         private void write(WireWriter out) {
             out.throttleTime().structs(groups, Group::write);
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.structs(Group::read));
         }
     }
 
@@ -51,6 +61,19 @@ public final class ConsumerGroupDescribeMessages {
                     .string(assignorName)
                     .structs(members, Member::write)
                     .int32(authorizedOperations);
+        }
+
+        private static Group read(WireReader in) {
+            return new Group(
+                    in.error(),
+                    in.nullableString(),
+                    in.string(),
+                    in.string(),
+                    in.int32(),
+                    in.int32(),
+                    in.string(),
+                    in.structs(Member::read),
+                    in.int32());
         }
     }
 
@@ -82,6 +105,21 @@ public final class ConsumerGroupDescribeMessages {
                 out.int8(memberType);
             }
         }
+
+        private static Member read(WireReader in) {
+            return new Member(
+                    in.string(),
+                    in.nullableString(),
+                    in.nullableString(),
+                    in.int32(),
+                    in.string(),
+                    in.string(),
+                    in.array(WireReader::string),
+                    in.nullableString(),
+                    in.struct(Assignment::read),
+                    in.struct(Assignment::read),
+                    in.since(1) ? in.int8() : -1);
+        }
     }
 
     /** A member's current or target partitions. */
@@ -89,12 +127,20 @@ public final class ConsumerGroupDescribeMessages {
         private void write(WireWriter out) {
             out.structs(topicPartitions, TopicPartitions::write);
         }
+
+        private static Assignment read(WireReader in) {
+            return new Assignment(in.structs(TopicPartitions::read));
+        }
     }
 
     /** The partitions of one topic. */
     public record TopicPartitions(UUID topicId, String topicName, List<Integer> partitions) {
         private void write(WireWriter out) {
             out.uuid(topicId).string(topicName).int32s(partitions);
+        }
+
+        private static TopicPartitions read(WireReader in) {
+            return new TopicPartitions(in.uuid(), in.string(), in.array(WireReader::int32));
         }
     }
 }

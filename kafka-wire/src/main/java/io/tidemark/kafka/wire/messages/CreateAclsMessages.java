@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** CreateAcls: adds ACLs. */
 public final class CreateAclsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(30, "CreateAcls", 1, 3, 2, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    30, "CreateAcls", 1, 3, 2, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private CreateAclsMessages() {}
 
@@ -19,6 +20,10 @@ public final class CreateAclsMessages {
     public record Request(List<Creation> creations) {
         private static Request read(WireReader in) {
             return new Request(in.structs(Creation::read));
+        }
+
+        private void write(WireWriter out) {
+            out.structs(creations, Creation::write);
         }
     }
 
@@ -34,12 +39,22 @@ public final class CreateAclsMessages {
         private static Creation read(WireReader in) {
             return new Creation(in.int8(), in.string(), in.int8(), in.string(), in.string(), in.int8(), in.int8());
         }
+
+        private void write(WireWriter out) {
+            out.int8(resourceType).string(resourceName).int8(resourcePatternType);
+            out.string(principal).string(host).int8(operation).int8(permissionType);
+        }
     }
 
     /** One result for each creation, in order. */
     public record Response(List<CreationResult> results) {
         private void write(WireWriter out) {
             out.throttleTime().structs(results, CreationResult::write);
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.structs(CreationResult::read));
         }
     }
 
@@ -48,6 +63,10 @@ public final class CreateAclsMessages {
             KafkaError errorCode, @Nullable String errorMessage) {
         private void write(WireWriter out) {
             out.error(errorCode).nullableString(errorMessage);
+        }
+
+        private static CreationResult read(WireReader in) {
+            return new CreationResult(in.error(), in.nullableString());
         }
     }
 }

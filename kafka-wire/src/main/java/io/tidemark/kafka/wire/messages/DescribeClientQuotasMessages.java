@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeClientQuotas: lists the quotas of users, client ids and addresses. */
 public final class DescribeClientQuotasMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(48, "DescribeClientQuotas", 0, 1, 1, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    48, "DescribeClientQuotas", 0, 1, 1, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private DescribeClientQuotasMessages() {}
 
@@ -20,6 +21,10 @@ public final class DescribeClientQuotasMessages {
         private static Request read(WireReader in) {
             return new Request(in.structs(Component::read), in.bool());
         }
+
+        private void write(WireWriter out) {
+            out.structs(components, Component::write).bool(strict);
+        }
     }
 
     /** The match type is 0 for the exact name, 1 for the default entity and 2 for any name. */
@@ -27,6 +32,10 @@ public final class DescribeClientQuotasMessages {
             String entityType, int matchType, @Nullable String match) {
         private static Component read(WireReader in) {
             return new Component(in.string(), in.int8(), in.nullableString());
+        }
+
+        private void write(WireWriter out) {
+            out.string(entityType).int8(matchType).nullableString(match);
         }
     }
 
@@ -38,12 +47,21 @@ public final class DescribeClientQuotasMessages {
         private void write(WireWriter out) {
             out.throttleTime().error(errorCode).nullableString(errorMessage).nullableStructs(entries, Entry::write);
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.error(), in.nullableString(), in.nullableStructs(Entry::read));
+        }
     }
 
     /** The quotas of one entity. */
     public record Entry(List<Entity> entity, List<Value> values) {
         private void write(WireWriter out) {
             out.structs(entity, Entity::write).structs(values, Value::write);
+        }
+
+        private static Entry read(WireReader in) {
+            return new Entry(in.structs(Entity::read), in.structs(Value::read));
         }
     }
 
@@ -52,12 +70,20 @@ public final class DescribeClientQuotasMessages {
         private void write(WireWriter out) {
             out.string(entityType).nullableString(entityName);
         }
+
+        private static Entity read(WireReader in) {
+            return new Entity(in.string(), in.nullableString());
+        }
     }
 
     /** One quota. */
     public record Value(String key, double value) {
         private void write(WireWriter out) {
             out.string(key).int64(Double.doubleToLongBits(value));
+        }
+
+        private static Value read(WireReader in) {
+            return new Value(in.string(), Double.longBitsToDouble(in.int64()));
         }
     }
 }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeCluster: the brokers and the controller. */
 public final class DescribeClusterMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(60, "DescribeCluster", 0, 2, 0, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    60, "DescribeCluster", 0, 2, 0, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private DescribeClusterMessages() {}
 
@@ -19,6 +20,16 @@ public final class DescribeClusterMessages {
     public record Request(boolean includeClusterAuthorizedOperations, int endpointType, boolean includeFencedBrokers) {
         private static Request read(WireReader in) {
             return new Request(in.bool(), in.since(1) ? in.int8() : 1, in.since(2) && in.bool());
+        }
+
+        private void write(WireWriter out) {
+            out.bool(includeClusterAuthorizedOperations);
+            if (out.since(1)) {
+                out.int8(endpointType);
+            }
+            if (out.since(2)) {
+                out.bool(includeFencedBrokers);
+            }
         }
     }
 
@@ -41,6 +52,18 @@ public final class DescribeClusterMessages {
                     .structs(brokers, Broker::write)
                     .int32(clusterAuthorizedOperations);
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(
+                    in.error(),
+                    in.nullableString(),
+                    in.since(1) ? in.int8() : 1,
+                    in.string(),
+                    in.int32(),
+                    in.structs(Broker::read),
+                    in.int32());
+        }
     }
 
     /** A broker's address. A fenced broker is known, but serves no clients (KIP-1073). */
@@ -51,6 +74,10 @@ public final class DescribeClusterMessages {
             if (out.since(2)) {
                 out.bool(isFenced);
             }
+        }
+
+        private static Broker read(WireReader in) {
+            return new Broker(in.int32(), in.string(), in.int32(), in.nullableString(), in.since(2) && in.bool());
         }
     }
 }

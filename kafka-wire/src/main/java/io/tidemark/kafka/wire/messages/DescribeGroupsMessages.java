@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeGroups: the state and the members of classic groups. */
 public final class DescribeGroupsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(15, "DescribeGroups", 0, 6, 5, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    15, "DescribeGroups", 0, 6, 5, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private DescribeGroupsMessages() {}
 
@@ -19,6 +20,13 @@ public final class DescribeGroupsMessages {
     public record Request(List<String> groups, boolean includeAuthorizedOperations) {
         private static Request read(WireReader in) {
             return new Request(in.array(WireReader::string), in.since(3) && in.bool());
+        }
+
+        private void write(WireWriter out) {
+            out.strings(groups);
+            if (out.since(3)) {
+                out.bool(includeAuthorizedOperations);
+            }
         }
     }
 
@@ -29,6 +37,11 @@ public final class DescribeGroupsMessages {
                 out.throttleTime();
             }
             out.structs(groups, Group::write);
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(1);
+            return new Response(in.structs(Group::read));
         }
     }
 
@@ -56,6 +69,18 @@ public final class DescribeGroupsMessages {
                 out.int32(authorizedOperations);
             }
         }
+
+        private static Group read(WireReader in) {
+            return new Group(
+                    in.error(),
+                    in.since(6) ? in.nullableString() : null,
+                    in.string(),
+                    in.string(),
+                    in.string(),
+                    in.string(),
+                    in.structs(Member::read),
+                    in.since(3) ? in.int32() : Absent.AUTHORIZED_OPERATIONS);
+        }
     }
 
     /** A member, with the bytes of its JoinGroup and SyncGroup. */
@@ -73,6 +98,16 @@ public final class DescribeGroupsMessages {
                 out.nullableString(groupInstanceId);
             }
             out.string(clientId).string(clientHost).bytes(memberMetadata).bytes(memberAssignment);
+        }
+
+        private static Member read(WireReader in) {
+            return new Member(
+                    in.string(),
+                    in.since(4) ? in.nullableString() : null,
+                    in.string(),
+                    in.string(),
+                    in.bytes(),
+                    in.bytes());
         }
     }
 }

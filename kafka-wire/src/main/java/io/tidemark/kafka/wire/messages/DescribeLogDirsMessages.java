@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeLogDirs: the log directories of a broker and the replicas in them. */
 public final class DescribeLogDirsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(35, "DescribeLogDirs", 1, 4, 2, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    35, "DescribeLogDirs", 1, 4, 2, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private DescribeLogDirsMessages() {}
 
@@ -20,12 +21,20 @@ public final class DescribeLogDirsMessages {
         private static Request read(WireReader in) {
             return new Request(in.nullableStructs(Topic::read));
         }
+
+        private void write(WireWriter out) {
+            out.nullableStructs(topics, Topic::write);
+        }
     }
 
     /** The partitions of one topic. */
     public record Topic(String topic, List<Integer> partitions) {
         private static Topic read(WireReader in) {
             return new Topic(in.string(), in.array(WireReader::int32));
+        }
+
+        private void write(WireWriter out) {
+            out.string(topic).int32s(partitions);
         }
     }
 
@@ -38,6 +47,11 @@ public final class DescribeLogDirsMessages {
             }
             out.structs(results, LogDirResult::write);
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.since(3) ? in.error() : KafkaError.NONE, in.structs(LogDirResult::read));
+        }
     }
 
     /** One directory. The sizes are those of its volume, or -1. */
@@ -49,6 +63,15 @@ public final class DescribeLogDirsMessages {
                 out.int64(totalBytes).int64(usableBytes);
             }
         }
+
+        private static LogDirResult read(WireReader in) {
+            return new LogDirResult(
+                    in.error(),
+                    in.string(),
+                    in.structs(TopicResult::read),
+                    in.since(4) ? in.int64() : -1,
+                    in.since(4) ? in.int64() : -1);
+        }
     }
 
     /** The replicas of one topic. */
@@ -56,12 +79,20 @@ public final class DescribeLogDirsMessages {
         private void write(WireWriter out) {
             out.string(name).structs(partitions, PartitionResult::write);
         }
+
+        private static TopicResult read(WireReader in) {
+            return new TopicResult(in.string(), in.structs(PartitionResult::read));
+        }
     }
 
     /** One replica. */
     public record PartitionResult(int partitionIndex, long partitionSize, long offsetLag, boolean isFutureKey) {
         private void write(WireWriter out) {
             out.int32(partitionIndex).int64(partitionSize).int64(offsetLag).bool(isFutureKey);
+        }
+
+        private static PartitionResult read(WireReader in) {
+            return new PartitionResult(in.int32(), in.int64(), in.int64(), in.bool());
         }
     }
 }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeUserScramCredentials: lists SCRAM credentials, without their secrets. */
 public final class DescribeUserScramCredentialsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(50, "DescribeUserScramCredentials", 0, 0, 0, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    50, "DescribeUserScramCredentials", 0, 0, 0, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private DescribeUserScramCredentialsMessages() {}
 
@@ -20,6 +21,10 @@ public final class DescribeUserScramCredentialsMessages {
         private static Request read(WireReader in) {
             return new Request(in.nullableStructs(User::read));
         }
+
+        private void write(WireWriter out) {
+            out.nullableStructs(users, User::write);
+        }
     }
 
     /** One user. */
@@ -27,12 +32,21 @@ public final class DescribeUserScramCredentialsMessages {
         private static User read(WireReader in) {
             return new User(in.string());
         }
+
+        private void write(WireWriter out) {
+            out.string(name);
+        }
     }
 
     /** The results by user. */
     public record Response(KafkaError errorCode, @Nullable String errorMessage, List<UserResult> results) {
         private void write(WireWriter out) {
             out.throttleTime().error(errorCode).nullableString(errorMessage).structs(results, UserResult::write);
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.error(), in.nullableString(), in.structs(UserResult::read));
         }
     }
 
@@ -43,12 +57,20 @@ public final class DescribeUserScramCredentialsMessages {
             out.string(user).error(errorCode).nullableString(errorMessage);
             out.structs(credentialInfos, CredentialInfo::write);
         }
+
+        private static UserResult read(WireReader in) {
+            return new UserResult(in.string(), in.error(), in.nullableString(), in.structs(CredentialInfo::read));
+        }
     }
 
     /** A credential for SCRAM-SHA-256 (mechanism 1) or SCRAM-SHA-512 (2). */
     public record CredentialInfo(int mechanism, int iterations) {
         private void write(WireWriter out) {
             out.int8(mechanism).int32(iterations);
+        }
+
+        private static CredentialInfo read(WireReader in) {
+            return new CredentialInfo(in.int8(), in.int32());
         }
     }
 }

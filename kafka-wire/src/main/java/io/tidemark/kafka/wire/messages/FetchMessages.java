@@ -7,12 +7,14 @@ import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Fetch: reads record batches. */
 public final class FetchMessages {
-    public static final Api<Request, Response> API = new Codec<>(1, "Fetch", 4, 16, 12, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(1, "Fetch", 4, 16, 12, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private FetchMessages() {}
 
@@ -41,6 +43,23 @@ public final class FetchMessages {
                     in.since(7) ? in.structs(ForgottenTopic::read) : List.of(),
                     in.since(11) ? in.string() : "");
         }
+
+        private void write(WireWriter out) {
+            if (!out.since(15)) {
+                out.int32(replicaId);
+            }
+            out.int32(maxWaitMs).int32(minBytes).int32(maxBytes).int8(isolationLevel);
+            if (out.since(7)) {
+                out.int32(sessionId).int32(sessionEpoch);
+            }
+            out.structs(topics, Topic::write);
+            if (out.since(7)) {
+                out.structs(forgottenTopicsData, ForgottenTopic::write);
+            }
+            if (out.since(11)) {
+                out.string(rackId);
+            }
+        }
     }
 
     /** A topic by name, or from version 13 by id and with an empty name. */
@@ -50,6 +69,10 @@ public final class FetchMessages {
                     in.since(13) ? "" : in.string(),
                     in.since(13) ? in.uuid() : Absent.TOPIC_ID,
                     in.structs(Partition::read));
+        }
+
+        private void write(WireWriter out) {
+            out.topic(topic, topicId, 13).structs(partitions, Partition::write);
         }
     }
 
@@ -70,6 +93,21 @@ public final class FetchMessages {
                     in.since(5) ? in.int64() : -1,
                     in.int32());
         }
+
+        private void write(WireWriter out) {
+            out.int32(partition);
+            if (out.since(9)) {
+                out.int32(currentLeaderEpoch);
+            }
+            out.int64(fetchOffset);
+            if (out.since(12)) {
+                out.int32(lastFetchedEpoch);
+            }
+            if (out.since(5)) {
+                out.int64(logStartOffset);
+            }
+            out.int32(partitionMaxBytes);
+        }
     }
 
     /** Partitions to remove from a fetch session. */
@@ -79,6 +117,10 @@ public final class FetchMessages {
                     in.since(13) ? "" : in.string(),
                     in.since(13) ? in.uuid() : Absent.TOPIC_ID,
                     in.array(WireReader::int32));
+        }
+
+        private void write(WireWriter out) {
+            out.topic(topic, topicId, 13).int32s(partitions);
         }
     }
 
@@ -95,12 +137,29 @@ public final class FetchMessages {
                 out.tag(0, tag -> tag.structs(nodeEndpoints, NodeEndpoint::write));
             }
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(
+                    in.since(7) ? in.error() : KafkaError.NONE,
+                    in.since(7) ? in.int32() : 0,
+                    in.structs(TopicResult::read),
+                    Objects.requireNonNullElse(
+                            in.since(16) ? in.tag(0, tag -> tag.structs(NodeEndpoint::read)) : null, List.of()));
+        }
     }
 
     /** The results for one topic. */
     public record TopicResult(String topic, UUID topicId, List<PartitionResult> partitions) {
         private void write(WireWriter out) {
             (out.since(13) ? out.uuid(topicId) : out.string(topic)).structs(partitions, PartitionResult::write);
+        }
+
+        private static TopicResult read(WireReader in) {
+            return new TopicResult(
+                    in.since(13) ? "" : in.string(),
+                    in.since(13) ? in.uuid() : Absent.TOPIC_ID,
+                    in.structs(PartitionResult::read));
         }
     }
 
@@ -172,6 +231,28 @@ public final class FetchMessages {
                 out.tag(1, tag -> tag.struct(currentLeader, LeaderIdAndEpoch::write));
             }
         }
+
+        private static PartitionResult read(WireReader in) {
+            int partitionIndex = in.int32();
+            KafkaError error = in.error();
+            long highWatermark = in.int64();
+            long lastStableOffset = in.int64();
+            long logStartOffset = in.since(5) ? in.int64() : -1;
+            List<AbortedTransaction> aborted = in.nullableStructs(AbortedTransaction::read);
+            int preferredReadReplica = in.since(11) ? in.int32() : -1;
+            ByteBuffer records = in.nullableRecords();
+            return new PartitionResult(
+                    partitionIndex,
+                    error,
+                    highWatermark,
+                    lastStableOffset,
+                    logStartOffset,
+                    in.tag(0, tag -> tag.struct(EpochEndOffset::read)),
+                    in.tag(1, tag -> tag.struct(LeaderIdAndEpoch::read)),
+                    aborted,
+                    preferredReadReplica,
+                    records == null ? ByteBuffer.allocate(0) : records);
+        }
     }
 
     /** The last epoch that the reader's log and the leader's share, and its end. */
@@ -179,12 +260,20 @@ public final class FetchMessages {
         private void write(WireWriter out) {
             out.int32(epoch).int64(endOffset);
         }
+
+        private static EpochEndOffset read(WireReader in) {
+            return new EpochEndOffset(in.int32(), in.int64());
+        }
     }
 
     /** A transaction whose records the reader must skip. */
     public record AbortedTransaction(long producerId, long firstOffset) {
         private void write(WireWriter out) {
             out.int64(producerId).int64(firstOffset);
+        }
+
+        private static AbortedTransaction read(WireReader in) {
+            return new AbortedTransaction(in.int64(), in.int64());
         }
     }
 }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** FindCoordinator: the coordinators of groups or transactions. */
 public final class FindCoordinatorMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(10, "FindCoordinator", 0, 4, 3, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    10, "FindCoordinator", 0, 4, 3, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private FindCoordinatorMessages() {}
 
@@ -24,9 +25,20 @@ public final class FindCoordinatorMessages {
             String key = in.string();
             return new Request(in.since(1) ? in.int8() : 0, List.of(key));
         }
+
+        private void write(WireWriter out) {
+            if (out.since(4)) {
+                out.int8(keyType).strings(coordinatorKeys);
+                return;
+            }
+            out.string(out.only(coordinatorKeys));
+            if (out.since(1)) {
+                out.int8(keyType);
+            }
+        }
     }
 
-    /** One coordinator for each key of the request. */
+    /** One coordinator for each key of the request. Before version 4, its key is read as empty. */
     public record Response(List<Coordinator> coordinators) {
         private void write(WireWriter out) {
             if (out.since(1)) {
@@ -37,6 +49,11 @@ public final class FindCoordinatorMessages {
             } else {
                 coordinators.get(0).writeAlone(out);
             }
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(1);
+            return new Response(in.since(4) ? in.structs(Coordinator::read) : List.of(Coordinator.readAlone(in)));
         }
     }
 
@@ -68,6 +85,16 @@ public final class FindCoordinatorMessages {
                 out.nullableString(errorMessage);
             }
             out.int32(nodeId).string(host).int32(port);
+        }
+
+        private static Coordinator read(WireReader in) {
+            return new Coordinator(in.string(), in.int32(), in.string(), in.int32(), in.error(), in.nullableString());
+        }
+
+        private static Coordinator readAlone(WireReader in) {
+            KafkaError error = in.error();
+            String message = in.since(1) ? in.nullableString() : "";
+            return new Coordinator("", in.int32(), in.string(), in.int32(), error, message);
         }
     }
 }

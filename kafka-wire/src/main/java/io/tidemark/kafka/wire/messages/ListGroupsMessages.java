@@ -9,8 +9,9 @@ import java.util.List;
 
 /** ListGroups: the groups that one broker coordinates. */
 public final class ListGroupsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(16, "ListGroups", 0, 5, 3, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    16, "ListGroups", 0, 5, 3, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private ListGroupsMessages() {}
 
@@ -21,6 +22,15 @@ public final class ListGroupsMessages {
                     in.since(4) ? in.array(WireReader::string) : List.of(),
                     in.since(5) ? in.array(WireReader::string) : List.of());
         }
+
+        private void write(WireWriter out) {
+            if (out.since(4)) {
+                out.strings(statesFilter);
+            }
+            if (out.since(5)) {
+                out.strings(typesFilter);
+            }
+        }
     }
 
     /** The groups that match both filters. */
@@ -30,6 +40,11 @@ public final class ListGroupsMessages {
                 out.throttleTime();
             }
             out.error(errorCode).structs(groups, Group::write);
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(1);
+            return new Response(in.error(), in.structs(Group::read));
         }
     }
 
@@ -43,6 +58,10 @@ public final class ListGroupsMessages {
             if (out.since(5)) {
                 out.string(groupType);
             }
+        }
+
+        private static Group read(WireReader in) {
+            return new Group(in.string(), in.string(), in.since(4) ? in.string() : "", in.since(5) ? in.string() : "");
         }
     }
 }

@@ -9,8 +9,9 @@ import java.util.List;
 
 /** ListOffsets: finds offsets by position or time. */
 public final class ListOffsetsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(2, "ListOffsets", 1, 11, 6, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    2, "ListOffsets", 1, 11, 6, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private ListOffsetsMessages() {}
 
@@ -24,12 +25,27 @@ public final class ListOffsetsMessages {
             return new Request(
                     in.int32(), in.since(2) ? in.int8() : 0, in.structs(Topic::read), in.since(10) ? in.int32() : 0);
         }
+
+        private void write(WireWriter out) {
+            out.int32(replicaId);
+            if (out.since(2)) {
+                out.int8(isolationLevel);
+            }
+            out.structs(topics, Topic::write);
+            if (out.since(10)) {
+                out.int32(timeoutMs);
+            }
+        }
     }
 
     /** The queries for one topic. */
     public record Topic(String name, List<Partition> partitions) {
         private static Topic read(WireReader in) {
             return new Topic(in.string(), in.structs(Partition::read));
+        }
+
+        private void write(WireWriter out) {
+            out.string(name).structs(partitions, Partition::write);
         }
     }
 
@@ -41,6 +57,14 @@ public final class ListOffsetsMessages {
         private static Partition read(WireReader in) {
             return new Partition(in.int32(), in.since(4) ? in.int32() : -1, in.int64());
         }
+
+        private void write(WireWriter out) {
+            out.int32(partitionIndex);
+            if (out.since(4)) {
+                out.int32(currentLeaderEpoch);
+            }
+            out.int64(timestamp);
+        }
     }
 
     /** The results by topic. */
@@ -51,12 +75,21 @@ public final class ListOffsetsMessages {
             }
             out.structs(topics, TopicResult::write);
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(2);
+            return new Response(in.structs(TopicResult::read));
+        }
     }
 
     /** The results for one topic. */
     public record TopicResult(String name, List<PartitionResult> partitions) {
         private void write(WireWriter out) {
             out.string(name).structs(partitions, PartitionResult::write);
+        }
+
+        private static TopicResult read(WireReader in) {
+            return new TopicResult(in.string(), in.structs(PartitionResult::read));
         }
     }
 
@@ -68,6 +101,10 @@ public final class ListOffsetsMessages {
             if (out.since(4)) {
                 out.int32(leaderEpoch);
             }
+        }
+
+        private static PartitionResult read(WireReader in) {
+            return new PartitionResult(in.int32(), in.error(), in.int64(), in.int64(), in.since(4) ? in.int32() : -1);
         }
     }
 }

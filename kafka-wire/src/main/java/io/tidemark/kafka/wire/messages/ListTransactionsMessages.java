@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** ListTransactions: the transactional ids that one broker coordinates. */
 public final class ListTransactionsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(66, "ListTransactions", 0, 2, 0, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    66, "ListTransactions", 0, 2, 0, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private ListTransactionsMessages() {}
 
@@ -28,6 +29,16 @@ public final class ListTransactionsMessages {
                     in.since(1) ? in.int64() : -1,
                     in.since(2) ? in.nullableString() : null);
         }
+
+        private void write(WireWriter out) {
+            out.strings(stateFilters).int64s(producerIdFilters);
+            if (out.since(1)) {
+                out.int64(durationFilter);
+            }
+            if (out.since(2)) {
+                out.nullableString(transactionalIdPattern);
+            }
+        }
     }
 
     /** The ids that match all filters. */
@@ -39,12 +50,21 @@ public final class ListTransactionsMessages {
                     .strings(unknownStateFilters)
                     .structs(transactionStates, Transaction::write);
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.error(), in.array(WireReader::string), in.structs(Transaction::read));
+        }
     }
 
     /** The last transaction of one id. */
     public record Transaction(String transactionalId, long producerId, String transactionState) {
         private void write(WireWriter out) {
             out.string(transactionalId).int64(producerId).string(transactionState);
+        }
+
+        private static Transaction read(WireReader in) {
+            return new Transaction(in.string(), in.int64(), in.string());
         }
     }
 }

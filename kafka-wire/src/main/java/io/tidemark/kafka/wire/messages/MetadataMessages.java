@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Metadata: brokers, topics and partition leaders. */
 public final class MetadataMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(3, "Metadata", 0, 13, 9, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    3, "Metadata", 0, 13, 9, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private MetadataMessages() {}
 
@@ -30,12 +31,32 @@ public final class MetadataMessages {
                     in.since(8) && !in.since(11) && in.bool(),
                     in.since(8) && in.bool());
         }
+
+        private void write(WireWriter out) {
+            out.nullableStructs(topics == null && !out.since(1) ? List.of() : topics, Topic::write);
+            if (out.since(4)) {
+                out.bool(allowAutoTopicCreation);
+            }
+            if (out.since(8) && !out.since(11)) {
+                out.bool(includeClusterAuthorizedOperations);
+            }
+            if (out.since(8)) {
+                out.bool(includeTopicAuthorizedOperations);
+            }
+        }
     }
 
     /** A topic by name, or from version 10 by id. */
     public record Topic(UUID topicId, @Nullable String name) {
         private static Topic read(WireReader in) {
             return in.since(10) ? new Topic(in.uuid(), in.nullableString()) : new Topic(Absent.TOPIC_ID, in.string());
+        }
+
+        private void write(WireWriter out) {
+            if (out.since(10)) {
+                out.uuid(topicId);
+            }
+            out.nullableString(name);
         }
     }
 
@@ -66,6 +87,17 @@ public final class MetadataMessages {
                 out.error(errorCode);
             }
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(3);
+            return new Response(
+                    in.structs(Broker::read),
+                    in.since(2) ? in.nullableString() : null,
+                    in.since(1) ? in.int32() : -1,
+                    in.structs(TopicResult::read),
+                    in.since(8) && !in.since(11) ? in.int32() : Absent.AUTHORIZED_OPERATIONS,
+                    in.since(13) ? in.error() : KafkaError.NONE);
+        }
     }
 
     /** A broker's address. */
@@ -76,6 +108,10 @@ public final class MetadataMessages {
             if (out.since(1)) {
                 out.nullableString(rack);
             }
+        }
+
+        private static Broker read(WireReader in) {
+            return new Broker(in.int32(), in.string(), in.int32(), in.since(1) ? in.nullableString() : null);
         }
     }
 
@@ -100,6 +136,16 @@ public final class MetadataMessages {
                 out.int32(topicAuthorizedOperations);
             }
         }
+
+        private static TopicResult read(WireReader in) {
+            return new TopicResult(
+                    in.error(),
+                    in.nullableString(),
+                    in.since(10) ? in.uuid() : Absent.TOPIC_ID,
+                    in.since(1) && in.bool(),
+                    in.structs(PartitionResult::read),
+                    in.since(8) ? in.int32() : Absent.AUTHORIZED_OPERATIONS);
+        }
     }
 
     /** A partition's leader and replicas. */
@@ -120,6 +166,17 @@ public final class MetadataMessages {
             if (out.since(5)) {
                 out.int32s(offlineReplicas);
             }
+        }
+
+        private static PartitionResult read(WireReader in) {
+            return new PartitionResult(
+                    in.error(),
+                    in.int32(),
+                    in.int32(),
+                    in.since(7) ? in.int32() : -1,
+                    in.array(WireReader::int32),
+                    in.array(WireReader::int32),
+                    in.since(5) ? in.array(WireReader::int32) : List.of());
         }
     }
 }

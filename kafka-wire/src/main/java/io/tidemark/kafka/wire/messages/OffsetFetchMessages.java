@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** OffsetFetch: the committed offsets of groups. */
 public final class OffsetFetchMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(9, "OffsetFetch", 1, 10, 6, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    9, "OffsetFetch", 1, 10, 6, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     /** From this version on, topics have an id and an empty name. Before, the id is {@link Absent#TOPIC_ID}. */
     public static final int FIRST_VERSION_WITH_IDS = 10;
@@ -24,6 +25,17 @@ public final class OffsetFetchMessages {
         private static Request read(WireReader in) {
             return new Request(
                     in.since(8) ? in.structs(Group::read) : List.of(Group.read(in)), in.since(7) && in.bool());
+        }
+
+        private void write(WireWriter out) {
+            if (out.since(8)) {
+                out.structs(groups, Group::write);
+            } else {
+                out.only(groups).write(out);
+            }
+            if (out.since(7)) {
+                out.bool(requireStable);
+            }
         }
     }
 
@@ -40,6 +52,14 @@ public final class OffsetFetchMessages {
                     in.since(9) ? in.int32() : -1,
                     in.since(2) ? in.nullableStructs(Topic::read) : in.structs(Topic::read));
         }
+
+        private void write(WireWriter out) {
+            out.string(groupId);
+            if (out.since(9)) {
+                out.nullableString(memberId).int32(memberEpoch);
+            }
+            out.nullableStructs(topics, Topic::write);
+        }
     }
 
     /** The partitions of one topic. */
@@ -52,6 +72,10 @@ public final class OffsetFetchMessages {
         private static Topic read(WireReader in) {
             boolean byId = in.since(FIRST_VERSION_WITH_IDS);
             return new Topic(byId ? "" : in.string(), byId ? in.uuid() : Absent.TOPIC_ID, in.array(WireReader::int32));
+        }
+
+        private void write(WireWriter out) {
+            out.topic(name, topicId, FIRST_VERSION_WITH_IDS).int32s(partitionIndexes);
         }
     }
 
@@ -67,9 +91,14 @@ public final class OffsetFetchMessages {
                 groups.get(0).write(out);
             }
         }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(3);
+            return new Response(in.since(8) ? in.structs(GroupResult::read) : List.of(GroupResult.read(in)));
+        }
     }
 
-    /** The offsets of one group. */
+    /** The offsets of one group. Before version 8, its id is read as empty. */
     public record GroupResult(String groupId, List<TopicResult> topics, KafkaError errorCode) {
         /** Repeats the error in each requested partition, because version 1 has no error code for the group. */
         public static GroupResult failed(Group group, KafkaError error) {
@@ -91,6 +120,13 @@ public final class OffsetFetchMessages {
                 out.error(errorCode);
             }
         }
+
+        private static GroupResult read(WireReader in) {
+            return new GroupResult(
+                    in.since(8) ? in.string() : "",
+                    in.structs(TopicResult::read),
+                    in.since(2) ? in.error() : KafkaError.NONE);
+        }
     }
 
     /** The offsets of one topic. */
@@ -107,6 +143,12 @@ public final class OffsetFetchMessages {
         private void write(WireWriter out) {
             out.topic(name, topicId, FIRST_VERSION_WITH_IDS).structs(partitions, PartitionResult::write);
         }
+
+        private static TopicResult read(WireReader in) {
+            boolean byId = in.since(FIRST_VERSION_WITH_IDS);
+            return new TopicResult(
+                    byId ? "" : in.string(), byId ? in.uuid() : Absent.TOPIC_ID, in.structs(PartitionResult::read));
+        }
     }
 
     /** The offset is -1 if none is committed. */
@@ -122,6 +164,11 @@ public final class OffsetFetchMessages {
                 out.int32(committedLeaderEpoch);
             }
             out.nullableString(metadata).error(errorCode);
+        }
+
+        private static PartitionResult read(WireReader in) {
+            return new PartitionResult(
+                    in.int32(), in.int64(), in.since(5) ? in.int32() : -1, in.nullableString(), in.error());
         }
     }
 }

@@ -9,8 +9,9 @@ import java.util.List;
 
 /** OffsetForLeaderEpoch: finds where a leader epoch ends. */
 public final class OffsetForLeaderEpochMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(23, "OffsetForLeaderEpoch", 2, 4, 4, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    23, "OffsetForLeaderEpoch", 2, 4, 4, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private OffsetForLeaderEpochMessages() {}
 
@@ -19,12 +20,23 @@ public final class OffsetForLeaderEpochMessages {
         private static Request read(WireReader in) {
             return new Request(in.since(3) ? in.int32() : -2, in.structs(Topic::read));
         }
+
+        private void write(WireWriter out) {
+            if (out.since(3)) {
+                out.int32(replicaId);
+            }
+            out.structs(topics, Topic::write);
+        }
     }
 
     /** The queries for one topic. */
     public record Topic(String topic, List<Partition> partitions) {
         private static Topic read(WireReader in) {
             return new Topic(in.string(), in.structs(Partition::read));
+        }
+
+        private void write(WireWriter out) {
+            out.string(topic).structs(partitions, Partition::write);
         }
     }
 
@@ -33,12 +45,21 @@ public final class OffsetForLeaderEpochMessages {
         private static Partition read(WireReader in) {
             return new Partition(in.int32(), in.int32(), in.int32());
         }
+
+        private void write(WireWriter out) {
+            out.int32(partition).int32(currentLeaderEpoch).int32(leaderEpoch);
+        }
     }
 
     /** The results by topic. */
     public record Response(List<TopicResult> topics) {
         private void write(WireWriter out) {
             out.throttleTime().structs(topics, TopicResult::write);
+        }
+
+        private static Response read(WireReader in) {
+            in.skipThrottleTime(0);
+            return new Response(in.structs(TopicResult::read));
         }
     }
 
@@ -47,12 +68,20 @@ public final class OffsetForLeaderEpochMessages {
         private void write(WireWriter out) {
             out.string(topic).structs(partitions, PartitionResult::write);
         }
+
+        private static TopicResult read(WireReader in) {
+            return new TopicResult(in.string(), in.structs(PartitionResult::read));
+        }
     }
 
     /** The largest epoch up to the one asked for, and its end offset. */
     public record PartitionResult(KafkaError errorCode, int partition, int leaderEpoch, long endOffset) {
         private void write(WireWriter out) {
             out.error(errorCode).int32(partition).int32(leaderEpoch).int64(endOffset);
+        }
+
+        private static PartitionResult read(WireReader in) {
+            return new PartitionResult(in.error(), in.int32(), in.int32(), in.int64());
         }
     }
 }

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** SaslAuthenticate: one step of a SASL exchange. */
 public final class SaslAuthenticateMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(36, "SaslAuthenticate", 0, 2, 2, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    36, "SaslAuthenticate", 0, 2, 2, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private SaslAuthenticateMessages() {}
 
@@ -19,6 +20,10 @@ public final class SaslAuthenticateMessages {
     public record Request(byte[] authBytes) {
         private static Request read(WireReader in) {
             return new Request(in.bytes());
+        }
+
+        private void write(WireWriter out) {
+            out.bytes(authBytes);
         }
     }
 
@@ -31,6 +36,10 @@ public final class SaslAuthenticateMessages {
             if (out.since(1)) {
                 out.int64(sessionLifetimeMs);
             }
+        }
+
+        private static Response read(WireReader in) {
+            return new Response(in.error(), in.nullableString(), in.bytes(), in.since(1) ? in.int64() : 0);
         }
     }
 }

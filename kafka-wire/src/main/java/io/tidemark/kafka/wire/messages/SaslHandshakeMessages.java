@@ -9,8 +9,9 @@ import java.util.List;
 
 /** SaslHandshake: chooses a SASL mechanism. */
 public final class SaslHandshakeMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(17, "SaslHandshake", 0, 1, Codec.NEVER_FLEXIBLE, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(
+                    17, "SaslHandshake", 0, 1, Codec.NEVER_FLEXIBLE, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private SaslHandshakeMessages() {}
 
@@ -19,12 +20,20 @@ public final class SaslHandshakeMessages {
         private static Request read(WireReader in) {
             return new Request(in.string());
         }
+
+        private void write(WireWriter out) {
+            out.string(mechanism);
+        }
     }
 
     /** The mechanisms that are enabled. */
     public record Response(KafkaError errorCode, List<String> mechanisms) {
         private void write(WireWriter out) {
             out.error(errorCode).strings(mechanisms);
+        }
+
+        private static Response read(WireReader in) {
+            return new Response(in.error(), in.array(WireReader::string));
         }
     }
 }
