@@ -2,22 +2,16 @@ package io.tidemark.client.settings;
 
 import io.tidemark.client.auth.ClientCredentials;
 import io.tidemark.client.auth.Tokens;
+import io.tidemark.text.internal.JaasEntry;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The settings with which Kafka's clients get bearer tokens (KIP-768, KIP-1139). */
 final class TokenKeys {
     private static final String KAFKAS = "org\\.apache\\.kafka\\.common\\.security\\.oauthbearer\\.";
-    private static final Pattern JAAS =
-            Pattern.compile("(?s)" + KAFKAS + "OAuthBearerLoginModule\\s++\\w++(.*?)\\s*+;?");
-    private static final Pattern JAAS_OPTION =
-            Pattern.compile("\\s*+([\\w.]++)\\s*+=\\s*+(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|'([^']*+)'|([^\\s\"';]++))");
 
     static final Key<URI> URL = new Key<>(
             "sasl.oauthbearer.token.endpoint.url",
@@ -88,20 +82,9 @@ final class TokenKeys {
     }
 
     private static Map<String, String> jaasOptions(String text) {
-        Matcher module = JAAS.matcher(text);
-        Key.require(module.matches());
-        String rest = module.group(1);
-        Map<String, String> options = new HashMap<>();
-        for (int at = 0; at < rest.length(); ) {
-            Matcher option = JAAS_OPTION.matcher(rest).region(at, rest.length());
-            Key.require(option.lookingAt());
-            options.put(
-                    option.group(1),
-                    option.group(2) != null
-                            ? option.group(2).replaceAll("\\\\(.)", "$1")
-                            : option.group(option.group(3) != null ? 3 : 4));
-            at = option.end();
-        }
-        return options;
+        return JaasEntry.parse(text)
+                .filter(entry -> entry.module().matches(KAFKAS + "OAuthBearerLoginModule"))
+                .orElseThrow(IllegalArgumentException::new)
+                .options();
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.model.CertificateNames;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TlsFiles;
 import io.tidemark.text.internal.Escapes;
+import io.tidemark.text.internal.Pem;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -38,11 +39,11 @@ public final class Credentials {
 
     private Credentials(TlsFiles files) throws IOException {
         this.files = files;
-        this.authorities = Pem.certificates(files.ca());
+        this.authorities = Pem.read(files.ca()).certificates();
         this.chain = chainIn(files);
         this.key = chain.isEmpty()
                 ? null
-                : Pem.key(files.key().or(files::certificate).orElseThrow(), chain.get(0));
+                : Pem.read(files.key().or(files::certificate).orElseThrow()).key(chain.get(0), Optional.empty());
         this.trust = trustIn(authorities);
     }
 
@@ -53,7 +54,9 @@ public final class Credentials {
 
     /** Reads the files again. Returns this object if the certificates are unchanged. Throws as {@link #read} does. */
     public Credentials reread() throws IOException {
-        return authorities.equals(Pem.certificates(files.ca())) && chain.equals(chainIn(files)) ? this : read(files);
+        return authorities.equals(Pem.read(files.ca()).certificates()) && chain.equals(chainIn(files))
+                ? this
+                : read(files);
     }
 
     /** The authorities that are trusted. */
@@ -164,7 +167,7 @@ public final class Credentials {
 
     private static List<X509Certificate> chainIn(TlsFiles files) throws IOException {
         return files.certificate().isPresent()
-                ? linked(Pem.certificates(files.certificate().get()))
+                ? linked(Pem.read(files.certificate().get()).certificates())
                 : List.of();
     }
 

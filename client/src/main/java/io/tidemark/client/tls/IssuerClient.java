@@ -1,5 +1,6 @@
 package io.tidemark.client.tls;
 
+import io.tidemark.text.internal.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -49,7 +50,9 @@ public final class IssuerClient {
 
     /** @param caFile the authorities that are trusted; empty for those of the JVM */
     public IssuerClient(Optional<Path> caFile) throws IOException {
-        tls = caFile.isEmpty() ? Optional.empty() : Optional.of(trusting(Pem.certificates(caFile.get())));
+        tls = caFile.isEmpty()
+                ? Optional.empty()
+                : Optional.of(trusting(Pem.read(caFile.get()).certificates()));
     }
 
     private static SSLContext trusting(List<X509Certificate> authorities) throws IOException {

@@ -1,4 +1,4 @@
-package io.tidemark.client.tls;
+package io.tidemark.text.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,22 +18,43 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
-/** Reads PEM files. Errors name the file, never quote it, and have no cause that might. */
-final class Pem {
+/** The text of a PEM file. Errors name the file, never quote it, and have no cause that might. */
+public final class Pem {
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final Pattern BINARY = Pattern.compile("0[\\x80-\\x83]|\\xfe\\xed\\xfe\\xed");
 
-    private Pem() {}
+    private final String file;
+    private final String text;
+
+    private Pem(String file, String text) {
+        this.file = file;
+        this.text = text;
+    }
+
+    /** @param name what errors call it */
+    public static Pem of(String name, String text) {
+        return new Pem(name, text);
+    }
+
+    /** Whether it is DER, PKCS#12 or JKS instead. */
+    public boolean isBinary() {
+        return BINARY.matcher(text).lookingAt();
+    }
 
     /** At least one, in the file's order. */
-    static List<X509Certificate> certificates(Path file) throws IOException {
+    public List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (byte[] block : blocks(file, "CERTIFICATE")) {
+            for (byte[] block : blocks("CERTIFICATE")) {
                 found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block)));
             }
         } catch (CertificateException e) {
@@ -46,8 +67,13 @@ final class Pem {
     }
 
     /** The private key that belongs to {@code certificate}. */
-    static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
-        List<byte[]> blocks = blocks(file, "PRIVATE KEY");
+    public PrivateKey key(X509Certificate certificate, Optional<String> password) throws IOException {
+        List<byte[]> blocks = blocks("PRIVATE KEY");
+        if (password.isPresent()) {
+            for (byte[] block : blocks("ENCRYPTED PRIVATE KEY")) {
+                blocks.add(decrypt(block, password.get()));
+            }
+        }
         if (blocks.size() != 1) {
             throw new IOException(
                     file + " must hold one unencrypted PKCS#8 key; openssl pkcs8 -topk8 -nocrypt converts others");
@@ -68,8 +94,24 @@ final class Pem {
         throw new IOException("the key in " + file + " belongs to another certificate");
     }
 
-    private static List<byte[]> blocks(Path file, String label) throws IOException {
-        String text = text(file);
+    private byte[] decrypt(byte[] block, String password) throws IOException {
+        try {
+            EncryptedPrivateKeyInfo key = new EncryptedPrivateKeyInfo(block);
+            // Java 17 has the name of a PBES2 scheme only in its parameters.
+            String scheme =
+                    key.getAlgName().startsWith("PBEWith") ? key.getAlgName() : String.valueOf(key.getAlgParameters());
+            Cipher cipher = Cipher.getInstance(scheme);
+            cipher.init(
+                    Cipher.DECRYPT_MODE,
+                    SecretKeyFactory.getInstance(scheme).generateSecret(new PBEKeySpec(password.toCharArray())),
+                    key.getAlgParameters());
+            return key.getKeySpec(cipher).getEncoded();
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IOException("the key in " + file + " has another password, or a cipher that Java lacks");
+        }
+    }
+
+    private List<byte[]> blocks(String label) throws IOException {
         // Word processors replace hyphens with dashes, and the block must not be skipped for that.
         Matcher marker = Pattern.compile("[-[^\\p{Print}\\s]] ?(BEGIN|END) " + label + "(?! ?\\w)")
                 .matcher(text);
@@ -89,7 +131,7 @@ final class Pem {
                 throw new IOException(file + " is damaged: a block is not base64" + line(text, start));
             }
         }
-        if (blocks.isEmpty() && BINARY.matcher(text).lookingAt()) {
+        if (blocks.isEmpty() && isBinary()) {
             throw new IOException(file + " is DER, PKCS#12 or JKS, not PEM; convert it with openssl or keytool");
         }
         return blocks;
@@ -100,7 +142,7 @@ final class Pem {
     }
 
     /** PEM is ASCII, so dropping NUL bytes reads UTF-16 and UTF-32 too, even in a bundle of files with different encodings. */
-    private static String text(Path file) throws IOException {
+    public static Pem read(Path file) throws IOException {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
             content = in.readNBytes(MAX_FILE_BYTES + 1);
@@ -112,6 +154,6 @@ final class Pem {
         if (content.length > MAX_FILE_BYTES) {
             throw new IOException(file + " has more than " + MAX_FILE_BYTES + " bytes");
         }
-        return new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
+        return new Pem(file.toString(), new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
     }
 }
