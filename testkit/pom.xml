@@ -25,6 +25,11 @@
       <artifactId>coordination</artifactId>
     </dependency>
     <dependency>
+      <!-- The brokers need it at run time, and the listeners' tests name it. -->
+      <groupId>io.tidemark</groupId>
+      <artifactId>mirror</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>server</artifactId>
       <exclusions>

@@ -185,6 +185,13 @@ public final class BrokerConfig {
         return RemoteKeys.read(config);
     }
 
+    /** Where the files of links' sources are; empty if this broker has none. */
+    public Optional<Path> mirrorSources() {
+        return Optional.of(config.value(BrokerKeys.MIRROR_SOURCES_DIR))
+                .filter(name -> !name.isEmpty())
+                .map(name -> Path.of(name).toAbsolutePath());
+    }
+
     /** The audit log. */
     public AuditConfig audit() {
         return AuditKeys.read(config);

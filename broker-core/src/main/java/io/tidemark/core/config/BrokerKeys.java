@@ -209,6 +209,10 @@ final class BrokerKeys {
             .withDefault("5000")
             .doc("Pause between attempts at a controlled shutdown.");
 
+    static final ConfigKey<String> MIRROR_SOURCES_DIR = ConfigKey.string("mirror.sources.dir")
+            .withDefault("")
+            .doc("Directory with a file NAME.properties for each source of a link. Every broker needs the same files.");
+
     static final ConfigKey<String> FILE_FAULTS = ConfigKey.string("internal.file.faults")
             .withDefault("")
             .hidden()
@@ -325,6 +329,7 @@ final class BrokerKeys {
                     CONTROLLED_SHUTDOWN_ENABLE,
                     CONTROLLED_SHUTDOWN_MAX_RETRIES,
                     CONTROLLED_SHUTDOWN_RETRY_BACKOFF,
+                    MIRROR_SOURCES_DIR,
                     FILE_FAULTS,
                     HOLD_UNFORCED_WRITES))
             .with(TopicKeys.brokerKeys())

@@ -196,6 +196,7 @@ final class Fetcher {
                 replicas.put(replica.name(), replica);
             }
         });
+        Objects.requireNonNull(connection).releaseRecords();
     }
 
     /** The next leadership of a partition must not get the response to its predecessor's call. */

@@ -11,9 +11,12 @@ public interface SourceConnection {
 
     /**
      * Sends a request, after the earlier ones. The future fails with a {@link SourceException}, which also closes the connection. Record
-     * batches in the response are writable, and valid until the next call or {@link #close}.
+     * batches in the response are writable, and valid until the next call, {@link #releaseRecords} or {@link #close}.
      */
     <Q, R> CompletableFuture<R> call(Api<Q, R> api, int version, Q request, Duration timeout);
+
+    /** Frees the record batches of past responses, whose memory other connections may be waiting for. */
+    default void releaseRecords() {}
 
     boolean isOpen();
 

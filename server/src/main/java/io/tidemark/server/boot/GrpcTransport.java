@@ -8,6 +8,8 @@ import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.metrics.LoopMetrics;
+import io.tidemark.mirror.net.NettySources;
+import io.tidemark.mirror.source.Sources;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ErrorCode;
@@ -59,6 +61,7 @@ final class GrpcTransport implements Transport.Peers {
     private final GrpcControllerChannel channel;
     private final GrpcLeaderChannels leaders;
     private final IsrChannel isrChanges;
+    private final Optional<NettySources> sources;
 
     /**
      * The parts of the process that the transport uses.
@@ -103,6 +106,9 @@ final class GrpcTransport implements Transport.Peers {
                 host.runtime().taskFailures(),
                 new LoopMetrics(host.runtime().registry()));
         isrChanges = host.telemetry().proposals(channel);
+        sources = config.mirrorSources()
+                .map(directory -> NettySources.ofDirectory(
+                        directory, host.runtime().mirrorSettings().lanes(), randomness));
     }
 
     @Override
@@ -151,6 +157,11 @@ final class GrpcTransport implements Transport.Peers {
     }
 
     @Override
+    public Sources sources() {
+        return sources.isPresent() ? sources.get() : Sources.NONE;
+    }
+
+    @Override
     public TxnPeers transactions() {
         return new GrpcTxnPeers(connections);
     }
@@ -191,6 +202,7 @@ final class GrpcTransport implements Transport.Peers {
 
     @Override
     public void close() {
+        sources.ifPresent(NettySources::close);
         commands.close();
         probe.close();
         leaders.close();
