@@ -215,6 +215,19 @@ final class UploadTest {
     }
 
     @Test
+    void shouldSweepThePartsOfAnUploadThatWasUnderWayWhenUploadsWereDisabled() {
+        one.failing = call -> call.startsWith("put") && call.contains("/data/00000000000000000006");
+        one.produce(13);
+        rig.settle();
+        assertThat(rig.storedData()).hasSize(2);
+        assertThat(rig.namedData()).isEmpty();
+
+        one.log().reconfigure(TierRig.CONFIG.with(new TieringConfig(true, -2, -2, true, TierRig.UPLOAD_INTERVAL)));
+        rig.pass(TierRig.SWEEP_INTERVAL.multipliedBy(2));
+        assertThat(rig.storedData()).isEmpty();
+    }
+
+    @Test
     void shouldUploadAndEvictAtOnceOnALowDisk() {
         one.log().reconfigure(TierRig.CONFIG.with(new TieringConfig(true, -1, -1, false, Duration.ofDays(1))));
         one.produce(31);

@@ -87,6 +87,12 @@ final class Committer {
         return unconfirmed != null;
     }
 
+    /** Gives up the parts that no manifest names. Returns whether it takes another commit until they are swept. */
+    boolean abandonParts(Commit last) {
+        unstage();
+        return last.firstLiveNumber() < nextNumber;
+    }
+
     /** Whether the manifest begins with a page that the next commit unpacks. */
     boolean wouldUnpack(Manifest manifest) {
         return !manifest.extents().isEmpty() && isUnpackable(manifest.extents().get(0));

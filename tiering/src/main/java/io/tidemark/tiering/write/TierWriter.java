@@ -175,7 +175,8 @@ public final class TierWriter implements ManifestSource {
                         lag.onUploaded(nowNs);
                         onConfirmed(next);
                     }));
-        } else if (movesStart
+        } else if ((partition.log().tiering().config().tiering().copyDisabled() && committer.abandonParts(last))
+                || movesStart
                 || committer.isUnfinished()
                 || committer.wouldUnpack(tier)
                 || !source.equals(tier.source())) {
