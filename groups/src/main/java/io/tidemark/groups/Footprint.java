@@ -23,7 +23,12 @@ public final class Footprint {
 
     /** Of a stored value and its key, without the group's id; 0 for a tombstone. */
     public static long of(RecordKey key, @Nullable Value value) {
-        return value == null ? 0 : ENTRY + 2L * key.name().length() + of(value);
+        if (value == null) {
+            return 0;
+        }
+        // A mark outlasts its group, and has a timer.
+        long group = key.kind() == RecordKey.Kind.MOVED ? ofGroup(key.group()) : 0;
+        return group + ENTRY + 2L * key.name().length() + of(value);
     }
 
     static long ofGroup(String id) {
@@ -32,7 +37,7 @@ public final class Footprint {
 
     static long of(Value value) {
         if (value instanceof Offset offset) {
-            return 2L * offset.metadata().length();
+            return 2L * (offset.metadata().length() + offset.link().length());
         } else if (value instanceof ClassicMember member) {
             long names = member.protocols().stream()
                     .mapToLong(p -> 2 + ownNames(p.topics()))

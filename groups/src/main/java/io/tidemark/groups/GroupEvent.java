@@ -6,6 +6,7 @@ import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
+import io.tidemark.model.internal.GroupCopy;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -202,6 +203,15 @@ public sealed interface GroupEvent {
             return change.token();
         }
     }
+
+    /** From a link of this broker, never from a client: gets {@link Response.Copied}. */
+    record CopyOffsets(long token, GroupCopy copy) implements Request {}
+
+    /**
+     * For topics that have become mirrors: deletes their own offsets in all groups, and that those groups have moved, so that the link copies
+     * them. Gets {@link Response.Forgotten}. After any failure it must be repeated.
+     */
+    record ForgetOffsets(long token, String link, SortedSet<String> topics) implements Request {}
 
     /** The client no longer waits for this request. If the request is still open, it gets its reply now. */
     record Abandoned(long token) implements GroupEvent {}

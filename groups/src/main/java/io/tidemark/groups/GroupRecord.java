@@ -41,7 +41,7 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
     /**
      * Names a group's head, one of its lists of topics, members or offsets, or a producer's last transaction, which has the empty group id.
      *
-     * @param name the member id, or the topic of an offset; empty for a head
+     * @param name the member id, the topic of an offset, or the link that the group has moved from; empty for a head
      * @param partition of an offset, or the number of a list of topics; otherwise 0
      * @param producerId of a pending offset or an ended transaction; otherwise 0
      */
@@ -61,7 +61,8 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
             MEMBER,
             OFFSET,
             PENDING_OFFSET,
-            ENDED_TRANSACTION
+            ENDED_TRANSACTION,
+            MOVED
         }
 
         public RecordKey(String group, Kind kind, String name, int partition) {
@@ -90,6 +91,10 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
 
         public static RecordKey endedTransaction(long producerId) {
             return new RecordKey("", Kind.ENDED_TRANSACTION, "", 0, producerId);
+        }
+
+        public static RecordKey moved(String group, String link) {
+            return new RecordKey(group, Kind.MOVED, link, 0);
         }
 
         /** Of an offset, pending or not. */
@@ -335,12 +340,41 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         }
     }
 
-    /** A committed offset. {@code commitTimeMs} is wall time. */
-    public record Offset(long offset, int leaderEpoch, String metadata, long commitTimeMs, TopicId topicId)
+    /**
+     * A committed offset. {@code commitTimeMs} is wall time.
+     *
+     * @param link that copies it from its source; empty for the group's own
+     */
+    public record Offset(long offset, int leaderEpoch, String metadata, long commitTimeMs, TopicId topicId, String link)
             implements Value {
+        /** The group's own. */
+        public Offset(long offset, int leaderEpoch, String metadata, long commitTimeMs, TopicId topicId) {
+            this(offset, leaderEpoch, metadata, commitTimeMs, topicId, "");
+        }
+
+        public boolean isCopied() {
+            return !link.isEmpty();
+        }
+
+        Offset with(String nextLink, long nextTimeMs) {
+            return new Offset(offset, leaderEpoch, metadata, nextTimeMs, topicId, nextLink);
+        }
+
         @Override
         public long size() {
-            return 48 + sizeOf(metadata);
+            return 48 + sizeOf(metadata) + (isCopied() ? sizeOf(link) : 0);
+        }
+    }
+
+    /**
+     * The group has moved here, so the link copies its offsets no more.
+     *
+     * @param hadOffsets false if the source had none; the mark then lasts only as long as the group
+     */
+    public record Moved(boolean hadOffsets) implements Value {
+        @Override
+        public long size() {
+            return 16;
         }
     }
 

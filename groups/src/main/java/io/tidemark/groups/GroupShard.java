@@ -32,6 +32,7 @@ import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TxnMarker;
+import io.tidemark.model.internal.GroupCopy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,6 +48,8 @@ public final class GroupShard {
     private final ShardContext shard;
     private final Offsets offsets;
     private final PendingOffsets pendingOffsets;
+    private final CopiedOffsets copies;
+    private final HeldJoins heldJoins;
     private final SortedMap<String, Group> groups = new TreeMap<>();
 
     /** An empty shard that knows no topics yet. The first assignor is the default. */
@@ -57,6 +60,8 @@ public final class GroupShard {
         shard = new ShardContext(settings, assignors);
         offsets = new Offsets(shard);
         pendingOffsets = new PendingOffsets(shard, offsets);
+        copies = new CopiedOffsets(shard);
+        heldJoins = new HeldJoins(shard, copies);
     }
 
     /**
@@ -92,6 +97,8 @@ public final class GroupShard {
             if (key.kind() == RecordKey.Kind.ENDED_TRANSACTION) {
                 loaded.pendingOffsets.scheduleExpiry(key.producerId());
                 loaded.shard.memory.charge(Footprint.of(key, value));
+            } else if (key.kind() == RecordKey.Kind.MOVED) {
+                loaded.shard.memory.charge(loaded.shard.moves.apply(record));
             } else {
                 StoredGroup group = stored.computeIfAbsent(key.group(), StoredGroup::new);
                 group.apply(new GroupRecord(key, TopicSharing.linked(value, group)));
@@ -112,6 +119,7 @@ public final class GroupShard {
             loaded.register(group);
             loaded.shard.setIdle(each, "", each.isBare());
         }
+        loaded.copies.checkAll(loaded.groups.values());
         return loaded;
     }
 
@@ -136,12 +144,20 @@ public final class GroupShard {
             shard.reply(new Reply(request.token(), new Deleted(results), List.copyOf(request.groups()), false));
         } else if (event instanceof EndTransaction request) {
             shard.reply(new Reply(request.token(), end(request.marker()), List.of(), true));
+        } else if (event instanceof GroupEvent.CopyOffsets request) {
+            GroupCopy copy = request.copy();
+            shard.reply(new Reply(request.token(), unlessRefused(() -> copy(copy)), List.of(copy.group()), false));
+        } else if (event instanceof GroupEvent.ForgetOffsets request) {
+            shard.reply(new Reply(request.token(), unlessRefused(() -> forget(request)), List.of(), true));
         } else if (event instanceof Abandoned abandoned) {
             String id = shard.deferred.get(abandoned.token());
-            if (id != null) {
+            if (id != null && !heldJoins.end(id, abandoned.token())) {
                 classic(id).abandon(abandoned.token());
             }
         } else if (event instanceof TopicsChanged changed) {
+            if (changed.topics().links().version() != shard.topics.links().version()) {
+                copies.checkAll(groups.values());
+            }
             shard.topics = changed.topics();
             shard.topicsVersion++;
         } else if (event instanceof Evict) {
@@ -174,6 +190,11 @@ public final class GroupShard {
                 .filter(pattern -> pattern.viewer() != null)
                 .distinct()
                 .toList();
+    }
+
+    /** The groups whose joins are held back. */
+    public List<GroupCopy.Waiting> waiting() {
+        return heldJoins.waiting();
     }
 
     /** The {@link Footprint} of all groups. */
@@ -230,6 +251,7 @@ public final class GroupShard {
     /** All stored state, including writes that are not yet committed: what {@link #load} would get from the log. */
     public SortedMap<RecordKey, Value> snapshot() {
         SortedMap<RecordKey, Value> values = new TreeMap<>(shard.transactions.ended());
+        values.putAll(shard.moves.all());
         groups.values().forEach(group -> values.putAll(group.stored.snapshot()));
         return values;
     }
@@ -237,8 +259,10 @@ public final class GroupShard {
     private void handle(GroupRequest request) {
         if (request instanceof Join join) {
             ClassicGroup group = classicForJoin(join);
-            group.join(join);
-            register(group);
+            if (!heldJoins.holds(group, join)) {
+                group.join(join);
+                register(group);
+            }
         } else if (request instanceof Sync sync) {
             classic(sync.group()).sync(sync);
         } else {
@@ -257,6 +281,7 @@ public final class GroupShard {
                     : ((ClassicGroup) group).leave(leave);
         } else if (request instanceof ConsumerHeartbeat heartbeat) {
             ConsumerGroup group = consumerFor(heartbeat);
+            heldJoins.check(group, heartbeat);
             return update(group, () -> group.heartbeat(heartbeat));
         } else if (request instanceof CommitOffsets commit) {
             Group group = commit.epoch() < 0 ? findOrCreate(id) : existing(id);
@@ -273,6 +298,31 @@ public final class GroupShard {
         return request instanceof GroupEvent.Validation validation
                 ? validate(validation)
                 : existing(id).describe();
+    }
+
+    private static Response unlessRefused(Supplier<Response> request) {
+        try {
+            return request.get();
+        } catch (Refusal refusal) {
+            return refusal.response();
+        }
+    }
+
+    private Response copy(GroupCopy copy) {
+        Group group = findOrCreate(copy.group());
+        GroupCopy.Result result = copies.copy(group, copy);
+        register(group);
+        if (copy.intent() != GroupCopy.Intent.FOLLOW && result instanceof GroupCopy.Stored) {
+            heldJoins.release(copy.group());
+        }
+        return new Response.Copied(result);
+    }
+
+    private Response forget(GroupEvent.ForgetOffsets request) {
+        List<Group> all = List.copyOf(groups.values());
+        Response response = new Response.Forgotten(copies.forget(all, request));
+        all.forEach(this::register);
+        return response;
     }
 
     private Response end(TxnMarker marker) {
@@ -422,6 +472,13 @@ public final class GroupShard {
             Group group = groups.get(timer.group());
             if (timer.kind() == Timers.Kind.ENDED_TRANSACTION) {
                 pendingOffsets.expire(timer);
+            } else if (timer.kind() == Timers.Kind.COPIES) {
+                copies.onTimer(findOrEmpty(timer.group()).stored);
+                if (shard.hasRecords()) {
+                    heldJoins.release(timer.group());
+                }
+            } else if (timer.kind() == Timers.Kind.HELD_JOIN || timer.kind() == Timers.Kind.WAITING_GROUP) {
+                heldJoins.onTimer(timer);
             } else if (group != null && timer.kind() == Timers.Kind.RETENTION) {
                 group.deleteUnusedLists();
                 group.schedule(

@@ -50,6 +50,7 @@ final class Offsets {
     /** Checks each offset of an admitted commit, and writes the records that {@code recordsOf} gives for the valid ones. */
     Response store(
             Group group, CommitOffsets request, BiFunction<TopicPartition, Offset, List<GroupRecord>> recordsOf) {
+        CopiedOffsets.checkCommit(group.stored, request.offsets().keySet());
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
         List<GroupRecord> records = new ArrayList<>();
         request.offsets().forEach((partition, commit) -> {
@@ -169,6 +170,7 @@ final class Offsets {
             boolean isPending = !group.stored.pending(partition).isEmpty();
             if (!isNeeded
                     && !isPending
+                    && !offset.isCopied()
                     && ageMs >= shard.settings.retentionMs()
                     && !shard.topics.isMissing(partition.topic(), offset)) {
                 tombstones.add(new GroupRecord(RecordKey.offset(group.stored.id, partition), null));
@@ -180,12 +182,6 @@ final class Offsets {
                 && tombstones.size() == group.stored.offsets().size()) {
             tombstones.add(group.headRecord(null));
         }
-        for (GroupRecord tombstone : tombstones) {
-            if (!shard.fits(List.of(tombstone))) {
-                return false;
-            }
-            shard.write(group.stored, tombstone);
-        }
-        return true;
+        return shard.writeWhatFits(group.stored, tombstones);
     }
 }

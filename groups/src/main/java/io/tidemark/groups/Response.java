@@ -5,6 +5,7 @@ import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.GroupCopy;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -99,4 +100,10 @@ public sealed interface Response {
 
     /** The outcome for each group: {@link Done} or {@link Failed}. */
     record Deleted(SortedMap<String, Response> results) implements Response {}
+
+    /** What became of a link's offsets. */
+    record Copied(GroupCopy.Result result) implements Response {}
+
+    /** @param reading the groups that keep their offsets, because their members read the topics */
+    record Forgotten(SortedSet<String> reading) implements Response {}
 }

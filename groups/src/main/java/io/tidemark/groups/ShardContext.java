@@ -16,6 +16,7 @@ final class ShardContext {
     final List<Assignor> assignors;
     final Timers timers = new Timers();
     final StoredTransactions transactions = new StoredTransactions();
+    final StoredMoves moves = new StoredMoves();
     final IdleEntries idle = new IdleEntries();
     final GroupMemory memory;
 
@@ -58,6 +59,17 @@ final class ShardContext {
         }
     }
 
+    /** Applies the records in order, and returns false if the batch filled up first. */
+    boolean writeWhatFits(StoredGroup group, List<GroupRecord> more) {
+        for (GroupRecord record : more) {
+            if (!fits(List.of(record))) {
+                return false;
+            }
+            write(group, record);
+        }
+        return true;
+    }
+
     /** Deletes keys, however many. They may take several batches, so the group must be consistent after each of them. */
     void delete(StoredGroup group, List<RecordKey> keys) {
         if (!validateOnly) {
@@ -86,6 +98,12 @@ final class ShardContext {
         RecordKey key = record.key();
         memory.charge(Footprint.of(key, record.value())
                 - Footprint.of(key, transactions.ended().get(key)));
+        add(record);
+    }
+
+    /** Sets or deletes the mark of a group that has moved. */
+    void writeMove(GroupRecord record) {
+        memory.charge(moves.apply(record));
         add(record);
     }
 

@@ -13,7 +13,9 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,8 @@ final class StoredGroup {
     private final SortedMap<PartitionId, String> owners = new TreeMap<>();
     private final SortedMap<TopicPartition, Offset> offsets = new TreeMap<>();
     private final NavigableMap<RecordKey, PendingOffset> pending = new TreeMap<>();
+    /** How many offsets are copied. It spares each commit and join a scan. */
+    private int copies;
 
     StoredGroup(String id) {
         this.id = id;
@@ -43,10 +47,15 @@ final class StoredGroup {
             case HEAD -> head = (Head) value;
             case TOPIC_LIST -> topicLists.compute(key.partition(), (number, old) -> shared(number, (TopicList) value));
             case MEMBER -> applyMember(key.name(), value);
-            case OFFSET -> offsets.compute(key.topicPartition(), (partition, old) -> (Offset) value);
+            case OFFSET -> applyOffset(key.topicPartition(), (Offset) value);
             case PENDING_OFFSET -> pending.compute(key, (same, old) -> (PendingOffset) value);
-            case ENDED_TRANSACTION -> throw notOfAGroup();
+            case ENDED_TRANSACTION, MOVED -> throw notOfAGroup();
         }
+    }
+
+    private void applyOffset(TopicPartition partition, @Nullable Offset offset) {
+        Offset old = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);
+        copies += (offset != null && offset.isCopied() ? 1 : 0) - (old != null && old.isCopied() ? 1 : 0);
     }
 
     private static @Nullable SharedTopics shared(int number, @Nullable TopicList list) {
@@ -85,13 +94,13 @@ final class StoredGroup {
                         : consumerMembers.get(key.name());
             case OFFSET -> offsets.get(key.topicPartition());
             case PENDING_OFFSET -> pending.get(key);
-            case ENDED_TRANSACTION -> throw notOfAGroup();
+            case ENDED_TRANSACTION, MOVED -> throw notOfAGroup();
         };
         return Footprint.of(key, record.value()) - Footprint.of(key, old);
     }
 
     private static IllegalArgumentException notOfAGroup() {
-        return new IllegalArgumentException("an ended transaction belongs to no group");
+        return new IllegalArgumentException("the record is no part of a group");
     }
 
     boolean exists() {
@@ -130,6 +139,19 @@ final class StoredGroup {
 
     SortedMap<TopicPartition, Offset> offsets() {
         return Collections.unmodifiableSortedMap(offsets);
+    }
+
+    boolean hasCopies() {
+        return copies > 0;
+    }
+
+    /** The tags of its offsets, in a new set. */
+    SortedSet<String> copyingLinks() {
+        SortedSet<String> links = new TreeSet<>();
+        if (hasCopies()) {
+            offsets.values().stream().filter(Offset::isCopied).forEach(offset -> links.add(offset.link()));
+        }
+        return links;
     }
 
     SortedMap<RecordKey, PendingOffset> pending() {

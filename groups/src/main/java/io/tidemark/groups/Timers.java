@@ -11,7 +11,12 @@ final class Timers extends Deadlines<Timers.Timer> {
         REVOCATION,
         RETENTION,
         /** Belongs to no group; the member id holds the producer id. */
-        ENDED_TRANSACTION
+        ENDED_TRANSACTION,
+        /** For this and the following kinds the group need not exist. */
+        COPIES,
+        WAITING_GROUP,
+        /** The member id holds the token. */
+        HELD_JOIN
     }
 
     /** The member id is empty for a timer of the whole group. */

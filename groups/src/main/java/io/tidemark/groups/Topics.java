@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics of the cluster. All shards can share one instance.
@@ -14,14 +15,50 @@ import java.util.function.Predicate;
  * @param isGone whether a topic that is not among them was deleted; after a restore of ZooKeeper it may be only missing, and return.
  *     Thread-safe
  */
-public record Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone) {
+public record Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone, Links links) {
+    /** Of a cluster without links. */
+    public Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone) {
+        this(byName, isGone, Links.NONE);
+    }
+
     /** Of a cluster that misses none. */
     public Topics(SortedMap<String, Topic> byName) {
         this(byName, id -> true);
     }
 
-    /** What groups need to know of a topic. */
-    public record Topic(TopicId id, int partitionCount) {}
+    /**
+     * What groups need to know of a topic.
+     *
+     * @param mirror null unless it is a mirror, or was promoted
+     */
+    public record Topic(
+            TopicId id, int partitionCount, @Nullable Mirror mirror) {
+        public Topic(TopicId id, int partitionCount) {
+            this(id, partitionCount, null);
+        }
+    }
+
+    /**
+     * Of a topic whose offsets a link copies.
+     *
+     * @param resets where its partitions are being truncated, by number
+     */
+    public record Mirror(String link, boolean isPromoted, SortedMap<Integer, Long> resets) {
+        Offset bounded(TopicPartition partition, Offset offset) {
+            long end = resets.getOrDefault(partition.partition(), Long.MAX_VALUE);
+            return offset.offset() <= end
+                    ? offset
+                    : new Offset(end, -1, offset.metadata(), offset.commitTimeMs(), offset.topicId(), offset.link());
+        }
+    }
+
+    /** Null unless the topic has this link. */
+    @Nullable
+    Mirror mirror(String name, String link) {
+        Topic topic = byName.get(name);
+        Mirror mirror = topic == null ? null : topic.mirror();
+        return mirror != null && mirror.link().equals(link) ? mirror : null;
+    }
 
     /** Whether the offset was committed for the topic that has this name now. */
     boolean isCurrent(String name, Offset offset) {

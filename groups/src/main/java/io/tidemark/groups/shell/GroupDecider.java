@@ -92,7 +92,7 @@ record GroupDecider(
         }
         writer.add(entries, bytes, now.wallMs());
         long offsets = records.stream()
-                .filter(record -> record.value() instanceof Offset)
+                .filter(record -> record.value() instanceof Offset offset && !offset.isCopied())
                 .count();
         if (offsets > 0) {
             writer.afterCommit(entries.get(0).owner(), () -> metrics.committed(offsets));

@@ -28,6 +28,7 @@ import io.tidemark.groups.assign.RangeAssignor;
 import io.tidemark.groups.assign.UniformAssignor;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TxnMarker;
+import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -222,6 +224,32 @@ public final class ShardLoop implements GroupCoordinator {
         shards.readAll(
                 decider -> decider.shard().unstableOffsets(),
                 parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
+    }
+
+    /** Stores a link's offsets. */
+    public void copy(GroupCopy copy, Consumer<GroupCopy.Result> callback) {
+        long token = newToken();
+        shards.submit(
+                copy.group(),
+                token,
+                new GroupEvent.CopyOffsets(token, copy),
+                response -> callback.accept(
+                        response instanceof Response.Copied copied
+                                ? copied.result()
+                                : new GroupCopy.Failed(((Failed) response).message())));
+    }
+
+    /** The groups of the loaded shards whose joins are held back. */
+    public void waiting(Consumer<List<GroupCopy.Waiting>> callback) {
+        shards.readAll(
+                decider -> decider.shard().waiting(),
+                parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
+    }
+
+    /** Runs a {@link GroupEvent.ForgetOffsets} in one partition of the offsets topic. */
+    public void forget(int partition, String link, SortedSet<String> topics, Consumer<Response> callback) {
+        long token = newToken();
+        shards.submit(partition, token, new GroupEvent.ForgetOffsets(token, link, topics), callback);
     }
 
     /** For the simulator, which has one thread: what a loaded shard stores, unless it waits for a write. */

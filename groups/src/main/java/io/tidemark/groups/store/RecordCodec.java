@@ -21,10 +21,13 @@ public final class RecordCodec {
     private static final short PENDING_OFFSET_KEY = 1003;
     private static final short ENDED_TRANSACTION_KEY = 1004;
     private static final short TOPIC_LIST_KEY = 1005;
+    private static final short MOVED_KEY = 1006;
     private static final short OFFSET_VALUE = 4;
     private static final short PROTOBUF_VALUE = 0;
     private static final int TOPIC_ID_TAG = 0;
     private static final int TOPIC_ID_BYTES = 16;
+    /** Far from the tags that Kafka may add. */
+    private static final int LINK_TAG = 10_000;
 
     private RecordCodec() {}
 
@@ -48,6 +51,7 @@ public final class RecordCodec {
                         .putInt(key.partition())
                         .putLong(key.producerId());
             case ENDED_TRANSACTION -> out.putShort(ENDED_TRANSACTION_KEY).putLong(key.producerId());
+            case MOVED -> putString(putString(out.putShort(MOVED_KEY), group), name);
         }
         return out.flip();
     }
@@ -61,14 +65,19 @@ public final class RecordCodec {
                     .flip();
         }
         byte[] metadata = offset.metadata().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(46 + metadata.length);
+        byte[] link = offset.link().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer out = ByteBuffer.allocate(50 + metadata.length + link.length);
         out.putShort(OFFSET_VALUE).putLong(offset.offset()).putInt(offset.leaderEpoch());
         putVarint(out, metadata.length + 1);
         out.put(metadata).putLong(offset.commitTimeMs());
-        out.put((byte) 1).put((byte) TOPIC_ID_TAG).put((byte) TOPIC_ID_BYTES);
-        return out.putLong(offset.topicId().high())
-                .putLong(offset.topicId().low())
-                .flip();
+        out.put((byte) (offset.isCopied() ? 2 : 1)).put((byte) TOPIC_ID_TAG).put((byte) TOPIC_ID_BYTES);
+        out.putLong(offset.topicId().high()).putLong(offset.topicId().low());
+        if (offset.isCopied()) {
+            putVarint(out, LINK_TAG);
+            putVarint(out, link.length);
+            out.put(link);
+        }
+        return out.flip();
     }
 
     /**
@@ -101,6 +110,7 @@ public final class RecordCodec {
                         new TopicPartition(string(in, in.getShort()), in.getInt()),
                         in.getLong());
             case ENDED_TRANSACTION_KEY -> RecordKey.endedTransaction(in.getLong());
+            case MOVED_KEY -> RecordKey.moved(string(in, in.getShort()), string(in, in.getShort()));
             default -> null;
         };
     }
@@ -127,6 +137,8 @@ public final class RecordCodec {
             return RecordKey.Kind.ENDED_TRANSACTION;
         } else if (value instanceof GroupRecord.TopicList) {
             return RecordKey.Kind.TOPIC_LIST;
+        } else if (value instanceof GroupRecord.Moved) {
+            return RecordKey.Kind.MOVED;
         }
         return value instanceof Head ? RecordKey.Kind.HEAD : RecordKey.Kind.MEMBER;
     }
@@ -137,17 +149,20 @@ public final class RecordCodec {
         String metadata = string(in, varint(in) - 1);
         long commitTimeMs = in.getLong();
         TopicId topicId = null;
+        String link = "";
         for (int fields = varint(in); fields > 0; fields--) {
             int tag = varint(in);
             ByteBuffer field = ByteBuffer.wrap(bytes(in, varint(in)));
             if (tag == TOPIC_ID_TAG) {
                 topicId = new TopicId(field.getLong(), field.getLong());
+            } else if (tag == LINK_TAG) {
+                link = string(field, field.remaining());
             }
         }
         if (topicId == null) {
             throw new IllegalArgumentException("an offset has no topic id");
         }
-        return new Offset(offset, leaderEpoch, metadata, commitTimeMs, topicId);
+        return new Offset(offset, leaderEpoch, metadata, commitTimeMs, topicId, link);
     }
 
     private static ByteBuffer putString(ByteBuffer out, byte[] text) {

@@ -9,6 +9,7 @@ import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.EndedTransaction;
+import io.tidemark.groups.GroupRecord.Moved;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.Ownership;
 import io.tidemark.groups.GroupRecord.PendingOffset;
@@ -62,6 +63,8 @@ final class ValueMapper {
             stored.setPendingOffset(toStored(pending));
         } else if (value instanceof EndedTransaction ended) {
             stored.setEndedTransactionNumber(ended.number());
+        } else if (value instanceof Moved moved) {
+            stored.setMovedWithOffsets(moved.hadOffsets());
         } else if (value instanceof TopicList list) {
             stored.setTopicList(StoredTopicList.newBuilder().addAllTopics(list.names()));
         } else if (value instanceof ClassicMember member) {
@@ -88,6 +91,7 @@ final class ValueMapper {
             case PENDING_OFFSET -> fromStored(stored.getPendingOffset());
             case ENDED_TRANSACTION_NUMBER -> new EndedTransaction(stored.getEndedTransactionNumber());
             case TOPIC_LIST -> new TopicList(new TreeSet<>(stored.getTopicList().getTopicsList()));
+            case MOVED_WITH_OFFSETS -> new Moved(stored.getMovedWithOffsets());
             case KIND_NOT_SET -> throw new IllegalArgumentException("a value is of an unknown kind");
         };
     }

@@ -98,6 +98,27 @@ final class RecordCodecTest {
 
     /** The expected bytes are those of Kafka 4.4's OffsetCommitKey and OffsetCommitValue. */
     @Test
+    void shouldKeepTheFormatOfCopiedOffsetsAndOfMoves() {
+        Offset copied = new Offset(258, 5, "m", 1, TOPIC, "old");
+        RecordKey moved = RecordKey.moved("g", "old");
+        String copiedHex =
+                "0004000000000000010200000005026d00000000000000010200100102030405060708090a0b0c0d0e0f10904e036f6c64";
+        String movedHex = "03ee00016700036f6c64";
+
+        assertThat(hex(RecordCodec.encode(copied))).isEqualTo(copiedHex);
+        assertThat(RecordCodec.decode(RecordCodec.encode(OFFSET_KEY), bytes(copiedHex)))
+                .isEqualTo(new GroupRecord(OFFSET_KEY, copied));
+        assertThat(hex(RecordCodec.encode(moved))).isEqualTo(movedHex);
+        for (boolean hadOffsets : List.of(false, true)) {
+            String value = hadOffsets ? "00004001" : "00004000";
+            assertThat(hex(RecordCodec.encode(new GroupRecord.Moved(hadOffsets))))
+                    .isEqualTo(value);
+            assertThat(RecordCodec.decode(bytes(movedHex), bytes(value)))
+                    .isEqualTo(new GroupRecord(moved, new GroupRecord.Moved(hadOffsets)));
+        }
+    }
+
+    @Test
     void shouldWriteOffsetsAsKafkaDoes() {
         assertThat(hex(RecordCodec.encode(OFFSET_KEY))).isEqualTo("0001000367c3a900066f726465727300000007");
         assertThat(hex(RecordCodec.encode(offset("meta"))))

@@ -1,0 +1,267 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupEvent.ForgetOffsets;
+import io.tidemark.groups.GroupRecord.Moved;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.Topics.Mirror;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.GroupCopy;
+import io.tidemark.model.internal.GroupCopy.Intent;
+import io.tidemark.model.internal.GroupCopy.Position;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offsets that links copy from their sources (M5). Such an offset has the link's name as a tag, until its group moves or the link no longer
+ * copies it. A move takes effect with its mark, and {@link #settle} then removes the tags, in as many batches as that takes.
+ */
+final class CopiedOffsets {
+    private final ShardContext shard;
+
+    CopiedOffsets(ShardContext shard) {
+        this.shard = shard;
+    }
+
+    /** A consumer that commits here while its group is active at the source would be overwritten, or would hide the source's progress. */
+    static void checkCommit(StoredGroup group, Collection<TopicPartition> partitions) {
+        if (!group.hasCopies()) {
+            return;
+        }
+        for (TopicPartition partition : partitions) {
+            Offset offset = group.offsets().get(partition);
+            if (offset != null && offset.isCopied()) {
+                throw new Refusal(
+                        GroupError.POLICY_VIOLATION,
+                        "the group's offsets are copied from another cluster; stop its consumers there, and run: tidemark mirror"
+                                + " move-group " + offset.link() + " GROUP");
+            }
+        }
+    }
+
+    GroupCopy.Result copy(Group group, GroupCopy copy) {
+        StoredGroup stored = group.stored;
+        if (shard.moves.hasMoved(stored.id, copy.link())) {
+            return new GroupCopy.HasMoved();
+        } else if (!shard.topics.links().copies(copy.link(), stored.id)) {
+            return new GroupCopy.Failed("the link does not copy the group");
+        } else if (!group.isEmpty()) {
+            if (copy.intent() == Intent.FORCE) {
+                mark(stored, copy.link(), true);
+            }
+            return new GroupCopy.HasMembers();
+        }
+        List<GroupRecord> records = new ArrayList<>();
+        int own = 0;
+        int withoutMetadata = 0;
+        for (Map.Entry<TopicPartition, Position> each : copy.offsets().entrySet()) {
+            TopicPartition partition = each.getKey();
+            Offset offset = tagged(copy.link(), partition, each.getValue());
+            if (offset == null) {
+                return new GroupCopy.Failed("the link no longer copies " + partition);
+            } else if (hasOwn(stored, partition)) {
+                own++;
+                continue;
+            }
+            withoutMetadata += offset.metadata().equals(each.getValue().metadata()) ? 0 : 1;
+            Offset old = stored.offsets().get(partition);
+            if (old == null || !old.equals(offset.with(offset.link(), old.commitTimeMs()))) {
+                records.add(new GroupRecord(RecordKey.offset(stored.id, partition), offset));
+            }
+        }
+        return store(stored, copy, records)
+                ? new GroupCopy.Stored(own, withoutMetadata)
+                : new GroupCopy.Failed("its offsets need another write");
+    }
+
+    /** Null unless the link copies the offsets of that very topic. */
+    private @Nullable Offset tagged(String link, TopicPartition partition, Position position) {
+        boolean fits =
+                position.metadata().getBytes(StandardCharsets.UTF_8).length <= shard.settings.maxOffsetMetadataBytes();
+        Offset offset = new Offset(
+                position.offset(),
+                position.leaderEpoch(),
+                fits ? position.metadata() : "",
+                shard.now.wallMs(),
+                position.topicId(),
+                link);
+        Mirror mirror = mirrorOf(partition, offset);
+        return mirror != null && shard.topics.contains(partition) ? mirror.bounded(partition, offset) : null;
+    }
+
+    private @Nullable Mirror mirrorOf(TopicPartition partition, Offset offset) {
+        return shard.topics.isCurrent(partition.topic(), offset)
+                ? shard.topics.mirror(partition.topic(), offset.link())
+                : null;
+    }
+
+    private boolean hasOwn(StoredGroup group, TopicPartition partition) {
+        Offset offset = group.offsets().get(partition);
+        return !group.pending(partition).isEmpty()
+                || (offset != null && !offset.isCopied() && shard.topics.isCurrent(partition.topic(), offset));
+    }
+
+    /** Returns false if the batch filled up first. */
+    private boolean store(StoredGroup group, GroupCopy copy, List<GroupRecord> records) {
+        long growth = records.stream().mapToLong(group::growth).sum();
+        if (growth > 0) {
+            shard.memory.checkAddition(group);
+        }
+        shard.memory.checkGrowth(growth);
+        return shard.writeWhatFits(group, records)
+                && (copy.intent() == Intent.FOLLOW
+                        || mark(
+                                group,
+                                copy.link(),
+                                copy.intent() == Intent.FORCE
+                                        || group.hasCopies()
+                                        || !copy.offsets().isEmpty()));
+    }
+
+    private boolean mark(StoredGroup group, String link, boolean hadOffsets) {
+        GroupRecord mark = new GroupRecord(RecordKey.moved(group.id, link), new Moved(hadOffsets));
+        if (!shard.fits(List.of(mark))) {
+            return false;
+        }
+        shard.writeMove(mark);
+        schedule(group.id, settle(group) ? shard.settings.retentionCheckMs() : 0);
+        return true;
+    }
+
+    /** After a load, and after a change of the links. */
+    void checkAll(Collection<Group> groups) {
+        shard.moves.all().keySet().forEach(key -> schedule(key.group(), 0));
+        groups.stream().filter(group -> group.stored.hasCopies()).forEach(group -> schedule(group.stored.id, 0));
+    }
+
+    void onTimer(StoredGroup group) {
+        if (!settle(group)) {
+            schedule(group.id, 0);
+            return;
+        }
+        shard.moves.of(group.id).forEach((key, mark) -> {
+            // Without offsets at the source nothing can be rewound, and groups with random names must not pile up.
+            if (!shard.topics.links().byName().containsKey(key.name()) || (!mark.hadOffsets() && !group.exists())) {
+                unmark(key);
+            }
+        });
+        if (!shard.moves.of(group.id).isEmpty()) {
+            schedule(group.id, shard.settings.retentionCheckMs());
+        }
+    }
+
+    private void unmark(RecordKey key) {
+        GroupRecord tombstone = new GroupRecord(key, null);
+        if (shard.fits(List.of(tombstone))) {
+            shard.writeMove(tombstone);
+        }
+    }
+
+    private void schedule(String group, long delayMs) {
+        shard.timers.set(new Timers.Timer(group, Timers.Kind.COPIES, ""), shard.now.monotonicMs() + delayMs);
+    }
+
+    /** Removes the tags that no longer apply, and follows the resets of mirrors. Returns false if the batch filled up first. */
+    private boolean settle(StoredGroup group) {
+        List<GroupRecord> records = new ArrayList<>();
+        SortedSet<String> links = group.copyingLinks();
+        links.removeIf(link ->
+                shard.moves.hasMoved(group.id, link) || !shard.topics.links().copies(link, group.id));
+        group.offsets().forEach((partition, offset) -> {
+            if (offset.isCopied()) {
+                Mirror mirror = mirrorOf(partition, offset);
+                Offset next = mirror == null ? offset : mirror.bounded(partition, offset);
+                if (mirror == null || !links.contains(offset.link())) {
+                    // Its retention begins now.
+                    next = next.with("", shard.now.wallMs());
+                }
+                if (!next.equals(offset)) {
+                    records.add(new GroupRecord(RecordKey.offset(group.id, partition), next));
+                }
+            }
+        });
+        return shard.writeWhatFits(group, records);
+    }
+
+    /**
+     * The links from which a group must move before a member may join.
+     *
+     * @param subscribed the member's topics; null if it is no consumer
+     */
+    SortedSet<String> awaited(Group group, @Nullable Collection<String> subscribed) {
+        SortedSet<String> links = group.stored.copyingLinks();
+        if (subscribed != null && group.isEmpty()) {
+            shard.topics.links().byName().forEach((link, scope) -> {
+                if (!shard.moves.hasMoved(group.stored.id, link)
+                        && scope.hasGroup().test(group.stored.id)
+                        && mayRead(link, scope, subscribed)) {
+                    links.add(link);
+                }
+            });
+        }
+        return links;
+    }
+
+    /** A member with none of its topics here has nothing to read, and the link may be about to create them. */
+    private boolean mayRead(String link, Links.Scope scope, Collection<String> subscribed) {
+        return subscribed.stream().anyMatch(topic -> shard.topics.mirror(topic, link) != null)
+                || (subscribed.stream().noneMatch(topic -> shard.topics.byName().containsKey(topic))
+                        && (subscribed.isEmpty() || subscribed.stream().anyMatch(scope.hasTopic())));
+    }
+
+    /** Deletes own offsets and marks, so that the link copies them. Returns the groups whose members still read the topics. */
+    SortedSet<String> forget(Collection<Group> groups, ForgetOffsets request) {
+        Refusal.unless(
+                request.topics().stream()
+                        .map(topic -> shard.topics.mirror(topic, request.link()))
+                        .allMatch(mirror -> mirror != null && !mirror.isPromoted()),
+                GroupError.COORDINATOR_LOAD_IN_PROGRESS,
+                "a topic is not a mirror of the link");
+        SortedSet<String> reading = new TreeSet<>();
+        SortedSet<String> stayMoved = new TreeSet<>();
+        List<Runnable> deletions = new ArrayList<>();
+        for (Group group : groups) {
+            StoredGroup stored = group.stored;
+            List<RecordKey> keys = ownKeys(stored, request.topics());
+            SortedSet<String> subscribed = group.subscribedTopics();
+            if (subscribed == null ? !keys.isEmpty() : !Collections.disjoint(subscribed, request.topics())) {
+                reading.add(stored.id);
+            } else if (!keys.isEmpty()) {
+                deletions.add(() -> shard.delete(stored, keys));
+            } else if (stored.offsets().keySet().stream()
+                    .anyMatch(partition -> shard.topics.mirror(partition.topic(), request.link()) != null)) {
+                stayMoved.add(stored.id);
+            }
+        }
+        // The marks go first: if a failover comes between the batches, the offsets show whose they were.
+        for (RecordKey key : List.copyOf(shard.moves.all().keySet())) {
+            if (key.name().equals(request.link())
+                    && !reading.contains(key.group())
+                    && !stayMoved.contains(key.group())) {
+                shard.writeMove(new GroupRecord(key, null));
+            }
+        }
+        deletions.forEach(Runnable::run);
+        return reading;
+    }
+
+    private static List<RecordKey> ownKeys(StoredGroup group, SortedSet<String> topics) {
+        List<RecordKey> keys = new ArrayList<>();
+        group.pending().keySet().stream()
+                .filter(key -> topics.contains(key.name()))
+                .forEach(keys::add);
+        group.offsets().forEach((partition, offset) -> {
+            if (!offset.isCopied() && topics.contains(partition.topic())) {
+                keys.add(RecordKey.offset(group.id, partition));
+            }
+        });
+        return keys;
+    }
+}
