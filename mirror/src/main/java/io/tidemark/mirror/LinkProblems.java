@@ -36,7 +36,9 @@ public final class LinkProblems {
         /** A promoted topic that has changed at the source. */
         PROMOTED_TOPIC,
         /** A group that has moved here, and still commits at the source. */
-        MOVED_GROUP
+        MOVED_GROUP,
+        /** A group whose consumers wait to join here. */
+        WAITING_GROUP
     }
 
     /** One thing that is not copied, and why. */

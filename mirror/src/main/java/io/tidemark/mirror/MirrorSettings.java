@@ -10,8 +10,24 @@ import java.time.Duration;
  * @param laneBytes the responses that one lane asks a source for at a time, together
  * @param uncommittedBytes a mirror waits for its followers while it has this many above its high watermark
  */
-public record MirrorSettings(int lanes, int laneBytes, long uncommittedBytes, Times times) {
+public record MirrorSettings(int lanes, int laneBytes, long uncommittedBytes, Times times, GroupTimes groups) {
     private static final int MAX_LANES = 8;
+
+    /** With the default times for groups. */
+    public MirrorSettings(int lanes, int laneBytes, long uncommittedBytes, Times times) {
+        this(lanes, laneBytes, uncommittedBytes, times, GroupTimes.DEFAULTS);
+    }
+
+    /**
+     * @param interval between two pulls of offsets
+     * @param moveTimeout of an operator's move; shorter than a client's attempt
+     * @param reportFor how long a moved group's commit at the source stays a problem
+     * @param goneAfter once all topics are promoted and the source is unreachable for so long, groups without copied offsets may join
+     */
+    public record GroupTimes(Duration interval, Duration moveTimeout, Duration reportFor, Duration goneAfter) {
+        public static final GroupTimes DEFAULTS = new GroupTimes(
+                Duration.ofSeconds(5), Duration.ofSeconds(4), Duration.ofMinutes(10), Duration.ofMinutes(1));
+    }
 
     /**
      * @param tick how often statuses are renewed, and reports and trims are due

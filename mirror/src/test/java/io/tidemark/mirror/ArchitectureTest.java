@@ -40,5 +40,6 @@ final class ArchitectureTest extends ArchitectureContract {
         checkDeciders(resideInAPackage("io.tidemark.mirror.copy..")
                 .and(named("BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy")));
         checkDeciders(resideInAPackage("io.tidemark.mirror.cutover..").and(named("Proof", "Reversal")));
+        checkDeciders(named("CopyPlan", "GroupWatch", "PendingMove"));
     }
 }

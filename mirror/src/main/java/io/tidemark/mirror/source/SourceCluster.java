@@ -71,7 +71,12 @@ public final class SourceCluster {
 
     /** The same on a connection of this cluster. */
     public <Q, R> CompletableFuture<R> call(SourceConnection connection, Api<Q, R> api, Q request) {
-        int version = connection.version(api);
+        return call(connection, api, api.maxVersion(), request);
+    }
+
+    /** The same in at most that version. */
+    public <Q, R> CompletableFuture<R> call(SourceConnection connection, Api<Q, R> api, int maxVersion, Q request) {
+        int version = Math.min(maxVersion, connection.version(api));
         return version < 0
                 ? failed(Kind.UNSUPPORTED, "the source has no usable version of " + api.name() + "; Kafka 2.4 has")
                 : connection.call(api, version, request, timeout);

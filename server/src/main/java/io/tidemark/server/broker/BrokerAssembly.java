@@ -4,6 +4,7 @@ import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.mirror.groups.GroupCopier;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
@@ -138,13 +139,19 @@ public final class BrokerAssembly {
         internalTopics.onApplied(update);
         groups.onApplied(before);
         transactions.onApplied(before);
+        mirroring.groups().onLinks();
     }
 
     /** Listens, and joins the cluster. */
     void serve(Steps steps) throws StartFailure, InterruptedException {
         Transport.Inbound inbound = steps.start("request ports", () -> peers.inbound(this), Transport.Inbound::close);
-        RequestLayer requests = steps.start(
-                "request layer", () -> new RequestLayer(context, this, inbound.ports()), RequestLayer::close);
+        RequestPorts ports = inbound.ports();
+        steps.start(
+                "copy of group offsets",
+                () -> mirroring.copyGroups(new GroupMirroring(context, groups, ports.lags())),
+                GroupCopier::close);
+        RequestLayer requests =
+                steps.start("request layer", () -> new RequestLayer(context, this, ports), RequestLayer::close);
         Transport.Listening listening =
                 steps.start("listeners", () -> inbound.listen(requests), Transport.Listening::close);
         context.environment().storageHalt().announceBy(listening::announceStorageFailure);

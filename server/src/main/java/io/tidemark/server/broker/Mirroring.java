@@ -3,17 +3,24 @@ package io.tidemark.server.broker;
 import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.copy.CopyEnvironment;
 import io.tidemark.mirror.copy.MirroredReplicas;
+import io.tidemark.mirror.groups.GroupCopier;
+import io.tidemark.mirror.groups.GroupEnvironment;
+import io.tidemark.mirror.groups.LocalGroups;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.api.SourceCalls;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The links of a broker, bound to its replicas, its sources and the controller. */
 public final class Mirroring {
     private final MirroredReplicas replicas;
     private final LinkProblems problems = new LinkProblems();
     private final SourceCalls sourceCalls;
+    private final Function<LocalGroups, GroupCopier> newGroups;
+    private volatile @Nullable GroupCopier groups;
 
     Mirroring(BrokerContext context, ReplicationAssembly replication, Transport.Peers peers) {
         BrokerEnvironment environment = context.environment();
@@ -38,10 +45,28 @@ public final class Mirroring {
                         environment.rules()),
                 context.config().brokerId());
         replication.replicas().listenToRoles(replicas::onRole);
+        newGroups = local -> new GroupCopier(new GroupEnvironment(
+                peers.sources(),
+                local,
+                problems,
+                environment.mirrorSettings(),
+                environment.clock(),
+                environment.loops()));
     }
 
     public MirroredReplicas replicas() {
         return replicas;
+    }
+
+    /** Called once, before the broker listens. */
+    GroupCopier copyGroups(LocalGroups local) {
+        GroupCopier copier = newGroups.apply(local);
+        groups = copier;
+        return copier;
+    }
+
+    public GroupCopier groups() {
+        return Objects.requireNonNull(groups);
     }
 
     /** What this broker has found that it cannot copy. */

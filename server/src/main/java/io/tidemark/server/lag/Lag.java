@@ -10,15 +10,21 @@ import io.tidemark.model.ErrorCode;
  *     records count
  * @param ageMs of the first unread record that is no marker, by the leader's clock; 0 if there is none or if its timestamp is in the future, {@link #UNKNOWN}
  *     if it has no timestamp or could not be read in time
+ * @param copiedEnd where the committed batches of a link end; {@link #UNKNOWN} in a partition that never was a mirror
  */
-public record Lag(ErrorCode error, long logStartOffset, long highWatermark, long records, long ageMs) {
+public record Lag(ErrorCode error, long logStartOffset, long highWatermark, long records, long ageMs, long copiedEnd) {
     public static final long UNKNOWN = -1;
+
+    /** In a partition that never was a mirror. */
+    public Lag(ErrorCode error, long logStartOffset, long highWatermark, long records, long ageMs) {
+        this(error, logStartOffset, highWatermark, records, ageMs, UNKNOWN);
+    }
 
     public static Lag unknown(ErrorCode error) {
         return new Lag(error, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN);
     }
 
     Lag withAge(long ageMs) {
-        return new Lag(error, logStartOffset, highWatermark, records, ageMs);
+        return new Lag(error, logStartOffset, highWatermark, records, ageMs, copiedEnd);
     }
 }

@@ -3,6 +3,8 @@ package io.tidemark.server.lag;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
@@ -119,7 +121,24 @@ public final class LeaderLags {
             return Lag.unknown(((OffsetLookup.Refused) latest).error());
         }
         long records = Math.max(0, end.offset() - Math.max(start, position.offset()));
-        return new Lag(ErrorCode.NONE, start, end.offset(), records, records == 0 ? 0 : Lag.UNKNOWN);
+        return new Lag(
+                ErrorCode.NONE,
+                start,
+                end.offset(),
+                records,
+                records == 0 ? 0 : Lag.UNKNOWN,
+                copiedEnd(replica, end.offset()));
+    }
+
+    /** The state is read after the high watermark, so that no own record counts as a copy. */
+    private static long copiedEnd(Partition replica, long highWatermark) {
+        MirrorState mirror = replica.state().map(PartitionState::mirror).orElse(MirrorState.NONE);
+        if (!mirror.isSwitched()) {
+            return mirror.isMirror() ? highWatermark : Lag.UNKNOWN;
+        }
+        return replica.consumerReads().endOfEpoch(mirror.firstOwnEpoch() - 1, -1) instanceof OffsetLookup.Found found
+                ? Math.min(highWatermark, found.offset())
+                : Lag.UNKNOWN;
     }
 
     /** The age of the first record at or after the offset. The skipper passes, within its budget, markers and what compaction has emptied.

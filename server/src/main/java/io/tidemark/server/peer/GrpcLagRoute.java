@@ -45,9 +45,7 @@ public final class GrpcLagRoute implements LagRoute {
                 LagMapper.toWire(positions, readTime),
                 response -> {
                     if (response.getLagsCount() == positions.size()) {
-                        callback.accept(response.getLagsList().stream()
-                                .map(LagMapper::fromWire)
-                                .toList());
+                        callback.accept(LagMapper.fromWire(response));
                     } else {
                         fail.accept(ErrorCode.UNKNOWN_SERVER_ERROR);
                     }

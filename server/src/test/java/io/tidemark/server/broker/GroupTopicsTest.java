@@ -6,6 +6,8 @@ import com.sun.management.ThreadMXBean;
 import io.tidemark.groups.Topics;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,26 @@ final class GroupTopicsTest {
                 .isEmpty();
         push(false, List.of(topic(FIRST, 0, 1)), List.of());
         assertThat(push(true, List.of(), List.of()).byName()).isEmpty();
+    }
+
+    @Test
+    void shouldTellGroupsOfResetsAndOfAFailoverOnceItIsWhole() {
+        Topics copying = push(false, List.of(mirror(0, Mode.COPYING), mirror(1, Mode.RESETTING)), List.of());
+        assertThat(copying.byName().get("t").mirror())
+                .isEqualTo(new Topics.Mirror("old", false, new TreeMap<>(Map.of(1, 7L))));
+
+        assertThat(push(false, List.of(mirror(0, Mode.FAILED_OVER)), List.of())).isSameAs(copying);
+        Topics switched = push(false, List.of(mirror(1, Mode.FAILED_OVER)), List.of());
+
+        assertThat(switched.byName().get("t").mirror()).isNull();
+        assertThat(switched.links().version()).isNotEqualTo(copying.links().version());
+    }
+
+    private static TopicState mirror(int index, Mode mode) {
+        TopicState topic = topic(FIRST, index, 1);
+        return topic.with(topic.partitions()
+                .get(index)
+                .withMirror(new MirrorState(mode, "old", new UUID(0, 0), 0, 7, -1, 0, -1, "")));
     }
 
     // Fails if: the view or the groups' summary of it is copied for each push

@@ -6,9 +6,11 @@ import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.lag.Position;
 import io.tidemark.wire.internal.v1.MeasureLagRequest;
+import io.tidemark.wire.internal.v1.MeasureLagResponse;
 import io.tidemark.wire.v1.PartitionLag;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Positions and their lag, between values and messages. */
 public final class LagMapper {
@@ -46,12 +48,21 @@ public final class LagMapper {
                 .build();
     }
 
-    public static Lag fromWire(PartitionLag lag) {
+    public static List<Lag> fromWire(MeasureLagResponse response) {
+        return IntStream.range(0, response.getLagsCount())
+                .mapToObj(i -> fromWire(
+                        response.getLags(i),
+                        i < response.getCopiedEndsCount() ? response.getCopiedEnds(i) : Lag.UNKNOWN))
+                .toList();
+    }
+
+    private static Lag fromWire(PartitionLag lag, long copiedEnd) {
         return new Lag(
                 ErrorCodes.fromWire(lag.getError()),
                 lag.getLogStartOffset(),
                 lag.getHighWatermark(),
                 lag.getLagRecords(),
-                lag.getLagMs());
+                lag.getLagMs(),
+                copiedEnd);
     }
 }

@@ -105,6 +105,7 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
             MeasureLagResponse.Builder response = MeasureLagResponse.newBuilder();
             for (int i = 0; i < found.size(); i++) {
                 response.addLags(LagMapper.toWire(positions.get(i), found.get(i)));
+                response.addCopiedEnds(found.get(i).copiedEnd());
             }
             responder.respond(response.build(), ErrorCode.NONE);
         });

@@ -1,0 +1,183 @@
+package io.tidemark.mirror.groups;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
+import io.tidemark.kafka.wire.messages.DescribeGroupsMessages;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
+import io.tidemark.kafka.wire.messages.ListGroupsMessages;
+import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
+import io.tidemark.mirror.source.SourceCluster;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceException.Kind;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Asks a source about its groups, in the versions of Kafka 2.4 and later. A result has every group that was asked for. */
+record SourceGroups(SourceCluster source) {
+    private static final int FIRST_BATCHED_FETCH = 8;
+    private static final int LAST_FETCH_WITH_NAMES = OffsetFetchMessages.FIRST_VERSION_WITH_IDS - 1;
+
+    /** Whether a group has members. */
+    enum Activity {
+        ACTIVE,
+        EMPTY,
+        /** This call does not say, or the group does not exist. */
+        UNKNOWN;
+
+        static Activity of(String state) {
+            return state.isEmpty() || state.equalsIgnoreCase("Dead")
+                    ? UNKNOWN
+                    : state.equalsIgnoreCase("Empty") ? EMPTY : ACTIVE;
+        }
+    }
+
+    /** The groups that a broker coordinates, without share groups, which have no offsets. Kafka says their state from 2.6 on. */
+    CompletableFuture<SortedMap<String, Activity>> list(int broker) {
+        return source.call(broker, ListGroupsMessages.API, new ListGroupsMessages.Request(List.of(), List.of()))
+                .thenApply(response -> {
+                    check(response.errorCode(), "list the groups of its broker " + broker);
+                    SortedMap<String, Activity> groups = new TreeMap<>();
+                    response.groups().stream()
+                            .filter(group -> !group.groupType().equalsIgnoreCase("share"))
+                            .forEach(group -> groups.put(group.groupId(), Activity.of(group.groupState())));
+                    return groups;
+                });
+    }
+
+    CompletableFuture<Integer> coordinator(String group) {
+        return source.callAny(FindCoordinatorMessages.API, new FindCoordinatorMessages.Request(0, List.of(group)))
+                .thenApply(response -> {
+                    FindCoordinatorMessages.Coordinator found = only(response.coordinators());
+                    check(found.errorCode(), "name the group's coordinator");
+                    if (found.nodeId() < 0) {
+                        throw malformed();
+                    }
+                    return found.nodeId();
+                });
+    }
+
+    /** Of classic groups. */
+    CompletableFuture<SortedMap<String, Activity>> describe(int broker, List<String> groups) {
+        return source.call(broker, DescribeGroupsMessages.API, new DescribeGroupsMessages.Request(groups, false))
+                .thenApply(response ->
+                        byName(groups, response.groups(), DescribeGroupsMessages.Group::groupId, group -> {
+                            if (group.errorCode() == KafkaError.GROUP_ID_NOT_FOUND) {
+                                return Activity.UNKNOWN;
+                            }
+                            check(group.errorCode(), "describe the group");
+                            return group.members().isEmpty() ? Activity.of(group.groupState()) : Activity.ACTIVE;
+                        }));
+    }
+
+    /** Of a classic group, or one of KIP-848. */
+    CompletableFuture<Activity> activity(int broker, String group) {
+        return describe(broker, List.of(group))
+                .thenApply(found -> found.getOrDefault(group, Activity.UNKNOWN))
+                .thenCompose(classic -> classic == Activity.UNKNOWN
+                        ? describeConsumers(broker, group)
+                        : CompletableFuture.completedFuture(classic));
+    }
+
+    private CompletableFuture<Activity> describeConsumers(int broker, String group) {
+        var request = new ConsumerGroupDescribeMessages.Request(List.of(group), false);
+        return source.shared(broker)
+                .thenCompose(connection -> connection.version(ConsumerGroupDescribeMessages.API) < 0
+                        ? CompletableFuture.completedFuture(Activity.UNKNOWN)
+                        : source.call(connection, ConsumerGroupDescribeMessages.API, request)
+                                .thenApply(response -> activityOf(only(response.groups()))));
+    }
+
+    private static Activity activityOf(ConsumerGroupDescribeMessages.Group group) {
+        return switch (group.errorCode()) {
+            case GROUP_ID_NOT_FOUND, UNSUPPORTED_VERSION -> Activity.UNKNOWN;
+            // A member has a topic that the link may not describe.
+            case TOPIC_AUTHORIZATION_FAILED -> Activity.ACTIVE;
+            default -> {
+                check(group.errorCode(), "describe the group");
+                yield group.members().isEmpty() ? Activity.of(group.groupState()) : Activity.ACTIVE;
+            }
+        };
+    }
+
+    /** @param requireStable whether an offset in an open transaction makes a gap; Kafka 2.4 ignores it */
+    CompletableFuture<SortedMap<String, SourceOffsets>> offsets(
+            int broker, List<String> groups, boolean requireStable) {
+        return source.shared(broker).thenCompose(connection -> {
+            if (groups.size() == 1) {
+                return fetch(broker, groups, requireStable);
+            } else if (connection.version(OffsetFetchMessages.API) < FIRST_BATCHED_FETCH) {
+                return fetchEach(broker, groups, requireStable);
+            }
+            // The offsets of large groups may not fit into one response.
+            return fetch(broker, groups, requireStable)
+                    .exceptionallyCompose(thrown ->
+                            thrown.getCause() instanceof SourceException failure && failure.kind() == Kind.MALFORMED
+                                    ? fetchEach(broker, groups, requireStable)
+                                    : CompletableFuture.failedFuture(thrown));
+        });
+    }
+
+    private CompletableFuture<SortedMap<String, SourceOffsets>> fetchEach(
+            int broker, List<String> groups, boolean requireStable) {
+        CompletableFuture<SortedMap<String, SourceOffsets>> all = CompletableFuture.completedFuture(new TreeMap<>());
+        for (String group : groups) {
+            all = all.thenCompose(
+                    found -> fetch(broker, List.of(group), requireStable).thenApply(one -> {
+                        found.putAll(one);
+                        return found;
+                    }));
+        }
+        return all;
+    }
+
+    private CompletableFuture<SortedMap<String, SourceOffsets>> fetch(
+            int broker, List<String> groups, boolean requireStable) {
+        var request = new OffsetFetchMessages.Request(
+                groups.stream()
+                        .map(group -> new OffsetFetchMessages.Group(group, null, -1, null))
+                        .toList(),
+                requireStable);
+        return source.shared(broker)
+                .thenCompose(
+                        connection -> source.call(connection, OffsetFetchMessages.API, LAST_FETCH_WITH_NAMES, request))
+                .thenApply(response -> byName(
+                        groups,
+                        response.groups(),
+                        // Old versions do not name the only group.
+                        result -> result.groupId().isEmpty() && groups.size() == 1 ? groups.get(0) : result.groupId(),
+                        SourceOffsets::of));
+    }
+
+    private static <R, V> SortedMap<String, V> byName(
+            List<String> asked, List<R> results, Function<R, String> name, Function<R, V> value) {
+        SortedMap<String, V> found = new TreeMap<>();
+        results.forEach(result -> found.put(name.apply(result), value.apply(result)));
+        if (results.size() != asked.size() || !found.keySet().containsAll(asked)) {
+            throw malformed();
+        }
+        return found;
+    }
+
+    private static <T> T only(List<T> results) {
+        if (results.size() != 1) {
+            throw malformed();
+        }
+        return results.get(0);
+    }
+
+    private static SourceException malformed() {
+        return new SourceException(Kind.MALFORMED, "the source's response is not about the groups that were asked for");
+    }
+
+    private static void check(KafkaError error, String what) {
+        if (error != KafkaError.NONE) {
+            boolean isDenied =
+                    error == KafkaError.GROUP_AUTHORIZATION_FAILED || error == KafkaError.CLUSTER_AUTHORIZATION_FAILED;
+            throw new SourceException(
+                    isDenied ? Kind.DENIED : Kind.REFUSED, "the source does not " + what + ": " + error);
+        }
+    }
+}

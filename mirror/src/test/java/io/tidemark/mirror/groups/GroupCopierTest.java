@@ -1,0 +1,403 @@
+package io.tidemark.mirror.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualEventLoops;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
+import io.tidemark.mirror.LinkProblems;
+import io.tidemark.mirror.MirrorSettings;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.MirrorState.Mode;
+import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
+import io.tidemark.model.internal.GroupCopy;
+import io.tidemark.model.internal.GroupCopy.Intent;
+import io.tidemark.model.internal.GroupCopy.Position;
+import io.tidemark.model.mirror.MirrorLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class GroupCopierTest implements LocalGroups {
+    private static final String LINK = "old";
+    private static final TopicId ID = new TopicId(1, 1);
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    private final ManualClock clock = new ManualClock();
+    private final ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(clock));
+    private final GroupSource source = new GroupSource();
+    private final LinkProblems problems = new LinkProblems();
+    private final GroupCopier copier = new GroupCopier(new GroupEnvironment(
+            source, this, problems, new MirrorSettings(1, 1, 1, MirrorSettings.Times.DEFAULTS), clock, loops));
+
+    private final SortedMap<String, MirrorLink> links = new TreeMap<>();
+    private final SortedMap<String, TopicState> topics = new TreeMap<>();
+    private final SortedMap<String, Position> stored = new TreeMap<>();
+    private final SortedSet<String> moved = new TreeSet<>();
+    private final SortedSet<String> joining = new TreeSet<>();
+    private long end = 100;
+
+    @BeforeEach
+    void createLink() {
+        link(false);
+        mirror(Mode.COPYING, 10);
+        copier.onLinks();
+    }
+
+    private void link(boolean isPaused) {
+        MirrorLink.Scope scope = new MirrorLink.Scope(
+                List.of("orders.*"), List.of(), List.of("g.*"), true, new TreeMap<>(), 0, new TreeMap<>());
+        links.put(LINK, new MirrorLink(LINK, "source", scope, 0, isPaused));
+    }
+
+    private void mirror(Mode mode, int epoch) {
+        PartitionState state = new PartitionState(
+                        ID, ORDERS, 1, epoch, 0, List.of(1), List.of(), List.of(), 1, 1, Movement.NONE)
+                .withMirror(new MirrorState(mode, LINK, new UUID(7, 7), 0, -1, epoch, 0, -1, ""));
+        topics.put("orders", new TopicState("orders", ID, new TreeMap<>(), new TreeMap<>(Map.of(0, state))));
+    }
+
+    @Override
+    public SortedMap<String, MirrorLink> links() {
+        return links;
+    }
+
+    @Override
+    public SortedMap<String, TopicState> topics() {
+        return topics;
+    }
+
+    @Override
+    public boolean coordinates(String group) {
+        return !group.equals("g-elsewhere");
+    }
+
+    @Override
+    public void copiedEnds(
+            SortedMap<TopicPartition, TopicId> partitions, Consumer<SortedMap<TopicPartition, Long>> callback) {
+        callback.accept(new TreeMap<>(end < 0 || !partitions.containsKey(ORDERS) ? Map.of() : Map.of(ORDERS, end)));
+    }
+
+    @Override
+    public void store(GroupCopy copy, Consumer<GroupCopy.Result> callback) {
+        if (moved.contains(copy.group())) {
+            callback.accept(new GroupCopy.HasMoved());
+            return;
+        }
+        copy.offsets().values().forEach(position -> stored.put(copy.group(), position));
+        if (copy.intent() != Intent.FOLLOW) {
+            moved.add(copy.group());
+            joining.remove(copy.group());
+        }
+        callback.accept(new GroupCopy.Stored(0, 0));
+    }
+
+    @Override
+    public void waiting(Consumer<List<GroupCopy.Waiting>> callback) {
+        callback.accept(joining.stream()
+                .map(group -> new GroupCopy.Waiting(LINK, group, stored.containsKey(group)))
+                .toList());
+    }
+
+    private GroupSource.Group commit(String group, long offset) {
+        source.group(group).offsets.put(ORDERS, offset);
+        return source.group(group);
+    }
+
+    private void pass(double seconds) {
+        loops.advance(Duration.ofMillis((long) (seconds * 1_000)));
+    }
+
+    private String reported() {
+        return String.join(
+                "\n",
+                problems.all().stream()
+                        .map(each -> each.subject() + ": " + each.message())
+                        .toList());
+    }
+
+    private MoveOutcome order(String group, boolean isForced, boolean isDryRun) {
+        List<MoveOutcome> outcomes = new ArrayList<>();
+        copier.move(new GroupCopier.Order(LINK, group, isForced, isDryRun), outcomes::add);
+        pass(5);
+        assertThat(outcomes).hasSize(1);
+        return outcomes.get(0);
+    }
+
+    private static Position at(long offset, int epoch) {
+        return new Position(ID, offset, epoch, "m");
+    }
+
+    // redpanda#27487, KAFKA-12468
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCopyItsGroupsAndLowerWhatIsAboveTheHighWatermark(boolean isOld) {
+        source.isOld = isOld;
+        commit("g1", 100).state = "Stable";
+        commit("g2", 101);
+        commit("g-none", -1);
+        commit("g-elsewhere", 5);
+        commit("unmatched", 5);
+        pass(1);
+        assertThat(stored).isEqualTo(Map.of("g1", at(100, 3), "g2", at(100, -1)));
+
+        end = 200;
+        pass(5);
+        assertThat(stored.get("g2")).isEqualTo(at(101, 3));
+        assertThat(moved).isEmpty();
+        assertThat(reported()).isEmpty();
+    }
+
+    // KAFKA-12635
+    @Test
+    void shouldLowerAnOffsetOfAnEmptyMirrorAndCopyNoneWithoutALeader() {
+        commit("g", 50);
+        end = -1;
+        pass(1);
+        assertThat(stored).isEmpty();
+        end = 0;
+        pass(5);
+        assertThat(stored.get("g")).isEqualTo(at(0, -1));
+    }
+
+    // KIP-1279
+    @Test
+    void shouldDropAnEpochThatIsNotBelowTheLeaders() {
+        mirror(Mode.COPYING, GroupSource.EPOCH);
+        commit("g", 50);
+        pass(1);
+        assertThat(stored.get("g")).isEqualTo(at(50, -1));
+    }
+
+    @Test
+    void shouldAskForThousandsOfGroupsInFewRequests() {
+        for (int i = 0; i < 3_200; i++) {
+            commit("g" + i, i % 100);
+        }
+        pass(1);
+        assertThat(stored).hasSize(3_200);
+        assertThat(source.requests).isLessThan(210);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer", "streams", "2.4"})
+    void shouldMoveAJoiningGroupOnceItIsEmptyAtTheSourceAndTheMirrorHasItsOffsets(String type) {
+        source.isOld = type.equals("2.4");
+        GroupSource.Group group = commit("g", 50);
+        group.type = source.isOld ? "classic" : type;
+        group.state = "Stable";
+        joining.add("g");
+        pass(6);
+        assertThat(reported()).isEqualTo("g: its consumers wait to join, because it still has members at the source");
+
+        commit("g", 120).state = "Empty";
+        pass(1.5);
+        assertThat(reported()).endsWith("the mirror orders-0 has not reached the offset 120");
+        assertThat(moved).isEmpty();
+
+        end = 120;
+        pass(1.5);
+        assertThat(moved).containsExactly("g");
+        assertThat(stored.get("g")).isEqualTo(at(120, 3));
+        pass(6);
+        assertThat(reported()).isEmpty();
+    }
+
+    @Test
+    void shouldMoveWithinASecondIfNothingIsInTheWay() {
+        pass(1);
+        commit("g", 50);
+        joining.addAll(List.of("g", "g-new"));
+        pass(0.75);
+        assertThat(moved).containsExactly("g", "g-new");
+        assertThat(stored).isEqualTo(Map.of("g", at(50, 3)));
+    }
+
+    @Test
+    void shouldNotMoveOnOneLook() {
+        pass(1);
+        commit("g", 50);
+        joining.add("g");
+        pass(0.25);
+        commit("g", 60);
+        pass(0.5);
+        assertThat(moved).isEmpty();
+        pass(1);
+        assertThat(moved).containsExactly("g");
+        assertThat(stored.get("g")).isEqualTo(at(60, 3));
+    }
+
+    @Test
+    void shouldGiveEveryWaitingGroupItsTurn() {
+        for (int i = 0; i < 10 * Moves.MAX_LOOKS; i++) {
+            commit("g" + i, 5).state = "Stable";
+            joining.add("g" + i);
+        }
+        joining.add("gz");
+        pass(1);
+        assertThat(moved).containsExactly("gz");
+    }
+
+    @Test
+    void shouldSayWhyAGroupWaits() {
+        GroupSource.Group group = commit("g", 50);
+        joining.add("g");
+        assertWaits(() -> group.isUnstable = true, "an open transaction at the source has an offset of orders-0");
+        group.isUnstable = false;
+        assertWaits(() -> link(true), "the link is paused");
+        link(false);
+        assertWaits(() -> mirror(Mode.STOPPED, 10), "the mirror orders-0 is stopped");
+        mirror(Mode.COPYING, 10);
+        assertWaits(() -> source.isDown = true, "it is down");
+        source.isDown = false;
+        assertWaits(() -> group.offsets.put(new TopicPartition("orders", 1), 1L), "orders-1 is not mirrored yet");
+        group.offsets.remove(new TopicPartition("orders", 1));
+        assertWaits(() -> group.offsets.put(new TopicPartition("orders2", 0), 1L), "orders2-0 is not mirrored yet");
+
+        links.clear();
+        pass(1);
+        assertThat(reported()).isEmpty();
+    }
+
+    private void assertWaits(Runnable cause, String reason) {
+        cause.run();
+        pass(70);
+        assertThat(moved).isEmpty();
+        assertThat(reported()).contains("g: its consumers wait to join, because " + reason);
+    }
+
+    @Test
+    void shouldNotCopyTheOffsetsOfANamesakeOrOfAFailedOverTopic() {
+        commit("g", 50);
+        pass(1);
+        commit("g", 2);
+        source.topicId = new UUID(8, 8);
+        pass(5);
+        source.topicId = new UUID(7, 7);
+        mirror(Mode.FAILED_OVER, 10);
+        pass(5);
+        assertThat(stored.get("g")).isEqualTo(at(50, 3));
+    }
+
+    @Test
+    void shouldNotWaitForWhatTheSourceTookAfterAPromotion() {
+        mirror(Mode.PROMOTED, 10);
+        commit("g", 120);
+        joining.add("g");
+        pass(1);
+        assertThat(moved).containsExactly("g");
+        assertThat(stored.get("g")).isEqualTo(at(100, -1));
+    }
+
+    @Test
+    void shouldAdmitOnlyNewGroupsOnceTheSourceOfPromotedTopicsIsGone() {
+        mirror(Mode.PROMOTED, 10);
+        commit("g", 50);
+        pass(1);
+        source.isDown = true;
+        joining.addAll(List.of("g", "g-new"));
+        pass(55);
+        assertThat(moved).isEmpty();
+        pass(15);
+        assertThat(moved).containsExactly("g-new");
+    }
+
+    @Test
+    void shouldReportTopicsThatAreNotMirrored() {
+        commit("g", 50).offsets.put(new TopicPartition("payments", 0), 1L);
+        source.group("g-unrelated").offsets.put(new TopicPartition("payments", 0), 1L);
+        pass(1);
+        assertThat(reported()).isEqualTo("g: it also reads topics that the link does not mirror: payments");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportAMovedGroupThatIsStillUsedAtTheSource(boolean isOld) {
+        source.isOld = isOld;
+        commit("g", 50).offsets.put(new TopicPartition("payments", 0), 1L);
+        joining.add("g");
+        pass(2);
+        source.group("g").offsets.remove(new TopicPartition("payments", 0));
+        pass(5);
+        assertThat(reported()).isEmpty();
+
+        commit("g", 51).state = "Stable";
+        pass(5);
+        assertThat(reported()).contains("has members at the source too");
+        source.group("g").state = "Empty";
+        pass(500);
+        assertThat(reported()).contains("has since committed offsets at the source");
+        pass(120);
+        assertThat(reported()).isEmpty();
+        assertThat(stored.get("g")).isEqualTo(at(50, 3));
+    }
+
+    @Test
+    void shouldStoreNothingOfAResponseThatMakesNoSense() {
+        commit("g", 50);
+        var result = new OffsetFetchMessages.PartitionResult(-1, 5, 0, null, KafkaError.NONE);
+        var topic = new OffsetFetchMessages.TopicResult("orders", source.topicId, List.of(result));
+        for (List<OffsetFetchMessages.GroupResult> groups : List.of(
+                List.<OffsetFetchMessages.GroupResult>of(),
+                List.of(new OffsetFetchMessages.GroupResult("other", List.of(), KafkaError.NONE)),
+                List.of(new OffsetFetchMessages.GroupResult("g", List.of(topic), KafkaError.NONE)))) {
+            source.tamper = response -> response instanceof OffsetFetchMessages.Response
+                    ? new OffsetFetchMessages.Response(groups)
+                    : response;
+            pass(5);
+            assertThat(stored).isEmpty();
+            assertThat(reported()).contains("offsets are not copied: the source");
+        }
+    }
+
+    @Test
+    void shouldMoveAtAnOperatorsOrder() {
+        commit("g", 50);
+        assertThat(order("g", false, true)).isEqualTo(new MoveOutcome(MoveOutcome.Kind.MOVED, 1, ""));
+        assertThat(moved).isEmpty();
+        assertThat(order("g", false, false)).isEqualTo(new MoveOutcome(MoveOutcome.Kind.MOVED, 1, ""));
+        assertThat(moved).containsExactly("g");
+        assertThat(order("g", false, false).kind()).isEqualTo(MoveOutcome.Kind.HAD_MOVED);
+    }
+
+    @Test
+    void shouldNeedForceForAnOrderThatMayLoseOrRepeat() {
+        commit("g-active", 50).state = "Stable";
+        commit("g-ahead", 150);
+        commit("g-silent", 50);
+        assertNeedsForce("g-active", 1, "it still has members at the source");
+        assertNeedsForce("g-ahead", 1, "the mirror orders-0 has not reached the offset 150");
+        assertNeedsForce("g-typo", 0, "it has no offsets of the link's topics at the source");
+        source.isDown = true;
+        assertNeedsForce("g-down", 0, "it is down");
+        source.isDown = false;
+        source.isSilent = true;
+        assertNeedsForce("g-silent", 0, "the source does not respond in time");
+        assertThat(stored.get("g-ahead")).isEqualTo(at(100, -1));
+    }
+
+    private void assertNeedsForce(String group, int offsets, String reason) {
+        assertThat(order(group, false, false)).isEqualTo(MoveOutcome.refused(reason));
+        assertThat(order(group, true, true)).isEqualTo(new MoveOutcome(MoveOutcome.Kind.MOVED, offsets, reason));
+        assertThat(moved).doesNotContain(group);
+        assertThat(order(group, true, false)).isEqualTo(new MoveOutcome(MoveOutcome.Kind.MOVED, offsets, reason));
+        assertThat(moved).contains(group);
+    }
+}
