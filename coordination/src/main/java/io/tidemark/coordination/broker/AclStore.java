@@ -7,6 +7,7 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.mirror.AclCopy;
 import io.tidemark.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +34,13 @@ import org.slf4j.LoggerFactory;
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
     private static final int MAX_LOGGED = 100;
+    private static final String NO_LINK = "";
 
-    private final WatchedSet<Key, Boolean> set;
+    private final WatchedSet<Key, String> set;
     private final Consumer<List<Acl>> listener;
 
     private volatile List<String> unreadable = List.of();
+    private volatile Optional<StoredAcls> content = Optional.empty();
 
     /** What became of a change. */
     public sealed interface Outcome {
@@ -46,7 +51,7 @@ public final class AclStore {
         record Refused(ErrorCode error, String message) implements Outcome {}
     }
 
-    /** The values of the set mean nothing. */
+    /** Its value in the set is the name of the link that has copied the entry. */
     private sealed interface Key {}
 
     private record Known(Acl acl) implements Key {}
@@ -72,7 +77,7 @@ public final class AclStore {
         set.start();
     }
 
-    private void adopt(List<Map.Entry<Key, Boolean>> entries, String problem) {
+    private void adopt(List<Map.Entry<Key, String>> entries, String problem) {
         StoredAcls stored = stored(entries);
         List<String> skipped = problem.isEmpty() ? stored.unreadable() : List.of(problem);
         if (!skipped.isEmpty() && !skipped.equals(unreadable)) {
@@ -81,7 +86,13 @@ public final class AclStore {
                     skipped.stream().limit(MAX_LOGGED).toList());
         }
         unreadable = skipped;
+        content = problem.isEmpty() ? Optional.of(stored) : Optional.empty();
         listener.accept(skipped.isEmpty() ? stored.readable() : stored.inForce());
+    }
+
+    /** Empty until the ACLs are read, and while a node is damaged. */
+    public Optional<StoredAcls> content() {
+        return content;
     }
 
     /** How many entries cannot be read; 1 if a whole node cannot. */
@@ -91,15 +102,25 @@ public final class AclStore {
 
     /** Calls back once, when the change is durable and the listener knows it. */
     public void alter(AclChange change, boolean validateOnly, Consumer<Outcome> answer) {
+        change(entries -> apply(change, entries), validateOnly, answer);
+    }
+
+    /** As {@link #alter}, for a link. Links need storage format 3, below which their names would not be stored. */
+    public void copy(AclCopy copy, Consumer<Outcome> answer) {
+        change(entries -> apply(copy, entries), false, answer);
+    }
+
+    private void change(
+            Function<SetDraft<Key, String>, AclChange> edit, boolean validateOnly, Consumer<Outcome> answer) {
         set.change(
-                entries -> apply(change, entries),
+                edit,
                 validateOnly,
                 effect -> answer.accept(new Outcome.Done(effect)),
                 (error, message) -> answer.accept(new Outcome.Refused(error, message)));
     }
 
-    /** Looks only at the entries that the change names and at their twins. Returns its effect. */
-    private static AclChange apply(AclChange change, SetDraft<Key, Boolean> entries) {
+    /** Looks only at the entries that the change names and at their twins. Returns its effect. An entry that it creates is no link's any more. */
+    private static AclChange apply(AclChange change, SetDraft<Key, String> entries) {
         List<Acl> before = Stream.concat(change.create().stream(), change.delete().stream())
                 .flatMap(acl -> Stream.concat(Stream.of(acl), acl.twin().stream()))
                 .filter(acl -> entries.get(new Known(acl)).isPresent())
@@ -107,24 +128,42 @@ public final class AclStore {
         List<Acl> after = change.applyTo(before);
         Set<Acl> kept = new HashSet<>(after);
         before.stream().filter(acl -> !kept.contains(acl)).forEach(acl -> entries.remove(new Known(acl)));
-        after.forEach(acl -> entries.put(new Known(acl), true));
+        change.create().stream().filter(kept::contains).forEach(acl -> entries.put(new Known(acl), NO_LINK));
         return change.effectOn(before);
     }
 
-    private static StoredAcls stored(Collection<Map.Entry<Key, Boolean>> entries) {
+    private static AclChange apply(AclCopy copy, SetDraft<Key, String> entries) {
+        Predicate<Acl> isPresent = acl -> entries.get(new Known(acl)).isPresent();
+        Predicate<Acl> isCopied = acl -> entries.get(new Known(acl)).equals(Optional.of(copy.link()));
+        List<Acl> added = copy.add().stream()
+                .filter(acl ->
+                        !isPresent.test(acl) && acl.twin().filter(isPresent).isEmpty())
+                .toList();
+        List<Acl> revoked = copy.revoke().stream().filter(isCopied).toList();
+        copy.release().stream().filter(isCopied).forEach(acl -> entries.put(new Known(acl), NO_LINK));
+        revoked.forEach(acl -> entries.remove(new Known(acl)));
+        added.forEach(acl -> entries.put(new Known(acl), copy.link()));
+        return new AclChange(added, revoked);
+    }
+
+    private static StoredAcls stored(Collection<Map.Entry<Key, String>> entries) {
         List<Acl> readable = new ArrayList<>();
         List<String> unreadable = new ArrayList<>();
-        for (Map.Entry<Key, Boolean> entry : entries) {
+        Map<Acl, String> links = new LinkedHashMap<>();
+        for (Map.Entry<Key, String> entry : entries) {
             if (entry.getKey() instanceof Known known) {
                 readable.add(known.acl());
+                if (!entry.getValue().equals(NO_LINK)) {
+                    links.put(known.acl(), entry.getValue());
+                }
             } else if (entry.getKey() instanceof Unknown unknown) {
                 unreadable.add(unknown.json());
             }
         }
-        return new StoredAcls(readable, unreadable);
+        return new StoredAcls(readable, unreadable, links);
     }
 
-    private static final class Kind implements SetKind<Key, Boolean> {
+    private static final class Kind implements SetKind<Key, String> {
         private static final AclChange NO_CHANGE = new AclChange(List.of(), List.of());
 
         @Override
@@ -133,18 +172,21 @@ public final class AclStore {
         }
 
         @Override
-        public Decoded<Map<Key, Boolean>> decode(String text) {
+        public Decoded<Map<Key, String>> decode(String text) {
             return StoredAcls.decode(text).map(stored -> {
-                Map<Key, Boolean> entries = new LinkedHashMap<>();
+                Map<Key, String> entries = new LinkedHashMap<>();
                 // An older version may have added an entry beside its strict twin, which this drops.
-                NO_CHANGE.applyTo(stored.readable()).forEach(acl -> entries.put(new Known(acl), true));
-                stored.unreadable().forEach(json -> entries.put(new Unknown(json), true));
+                NO_CHANGE
+                        .applyTo(stored.readable())
+                        .forEach(acl ->
+                                entries.put(new Known(acl), stored.links().getOrDefault(acl, NO_LINK)));
+                stored.unreadable().forEach(json -> entries.put(new Unknown(json), NO_LINK));
                 return entries;
             });
         }
 
         @Override
-        public String encode(Collection<Map.Entry<Key, Boolean>> entries, String carry, boolean inChunk) {
+        public String encode(Collection<Map.Entry<Key, String>> entries, String carry, boolean inChunk) {
             return inChunk
                     ? stored(entries).encodeChunk(carry)
                     : stored(entries).encode(carry);

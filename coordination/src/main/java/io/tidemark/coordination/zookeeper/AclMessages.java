@@ -7,8 +7,11 @@ import io.tidemark.wire.store.v1.AclsNode;
 import io.tidemark.wire.store.v1.AclsNodeOrBuilder;
 import io.tidemark.wire.store.v1.StoredAcl;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,15 +27,15 @@ final class AclMessages {
 
     /** For a node that older versions may read. */
     static AclsNode node(List<Acl> acls) {
-        return node(acls, true);
+        return node(acls, Collections.emptyMap(), true);
     }
 
     /** Only versions that know strict entries read chunks, so each entry is written once. */
-    static AclsNode chunk(List<Acl> acls) {
-        return node(acls, false);
+    static AclsNode chunk(List<Acl> acls, Map<Acl, String> links) {
+        return node(acls, links, false);
     }
 
-    private static AclsNode node(List<Acl> acls, boolean forOlderVersions) {
+    private static AclsNode node(List<Acl> acls, Map<Acl, String> links, boolean forOlderVersions) {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
         for (Acl acl : acls) {
             boolean inSection = forOlderVersions && acl.strict() && !acl.needsFormat3();
@@ -51,6 +54,7 @@ final class AclMessages {
                 if (acl.strict() && !inSection) {
                     entry.setStrict(true);
                 }
+                Optional.ofNullable(links.get(acl)).ifPresent(entry::setLink);
             }
         }
         return node.build();
@@ -63,15 +67,28 @@ final class AclMessages {
         Set<Acl> fallbacks = new HashSet<>();
         strict.forEach(acl -> fallback(acl).ifPresent(fallbacks::add));
         List<Acl> acls = new ArrayList<>();
-        Stream.of(
-                        node.getAclsList(),
-                        node.getGroups().getAclsList(),
-                        node.getTransactionalIds().getAclsList())
-                .flatMap(List::stream)
+        listed(node)
                 .map(each -> acl(each, false))
                 .forEach(acl -> acls.add(fallbacks.contains(acl) ? acl.twin().orElseThrow() : acl));
         strict.stream().filter(acl -> fallback(acl).isEmpty()).forEach(acls::add);
         return List.copyOf(acls);
+    }
+
+    /** The link of each entry that has one. */
+    static Map<Acl, String> links(AclsNodeOrBuilder node) {
+        Map<Acl, String> links = new LinkedHashMap<>();
+        listed(node)
+                .filter(each -> !each.getLink().isEmpty())
+                .forEach(each -> links.put(acl(each, false), each.getLink()));
+        return links;
+    }
+
+    private static Stream<StoredAcl> listed(AclsNodeOrBuilder node) {
+        return Stream.of(
+                        node.getAclsList(),
+                        node.getGroups().getAclsList(),
+                        node.getTransactionalIds().getAclsList())
+                .flatMap(List::stream);
     }
 
     /** It lets its principal describe more than the strict entry does, and change nothing more. So an allowed ALTER has none. A denial's denies more. */

@@ -10,9 +10,13 @@ import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Acl;
 import io.tidemark.model.Acl.Permission;
+import io.tidemark.wire.store.v1.AclsNode;
 import io.tidemark.wire.store.v1.StoredAcl;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,8 +29,9 @@ import java.util.stream.Stream;
  *
  * @param readable the entries that are understood, in the order of the node: those on groups and transactional ids last
  * @param unreadable the JSON text of the others
+ * @param links for each readable entry that a link has copied, the link's name. Only chunks store them
  */
-public record StoredAcls(List<Acl> readable, List<String> unreadable) {
+public record StoredAcls(List<Acl> readable, List<String> unreadable, Map<Acl, String> links) {
     /** Of a cluster without the node. */
     public static final StoredAcls NONE = new StoredAcls(List.of(), List.of());
 
@@ -38,7 +43,7 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     private static final String FROM_STRICT = "inStrictSection";
 
     private static final List<String> TEXTS =
-            List.of("permission", "principal", "operation", "resource", "name", "host", "principalType");
+            List.of("permission", "principal", "operation", "resource", "name", "host", "principalType", "link");
 
     private static final List<String> FLAGS = List.of("literal", "strict");
     /** Nodes print fields that are not set. */
@@ -56,16 +61,22 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
         ordered.addAll(onIds);
         readable = List.copyOf(ordered);
         unreadable = List.copyOf(unreadable);
+        links = Collections.unmodifiableMap(new LinkedHashMap<>(links));
+    }
+
+    /** Without entries of links. */
+    public StoredAcls(List<Acl> readable, List<String> unreadable) {
+        this(readable, unreadable, Collections.emptyMap());
     }
 
     /** The result is bad only if the node as a whole cannot be read. */
     public static Decoded<StoredAcls> decode(String text) {
         List<String> unreadable = new ArrayList<>();
-        Decoded<List<Acl>> rest = ZkCodec.decodeAcls(withoutUnreadable(text, unreadable));
-        StoredAcls value = rest.toOptional()
-                .map(readable -> new StoredAcls(readable, unreadable))
-                .orElse(null);
-        return new Decoded<>(rest.path(), value, rest.carry(), rest.problem());
+        return ZkCodec.decode(
+                ZkPaths.ACLS,
+                withoutUnreadable(text, unreadable),
+                AclsNode.newBuilder(),
+                node -> new StoredAcls(AclMessages.acls(node), unreadable, AclMessages.links(node)));
     }
 
     /** The text of the node; {@code carry} is that of {@link #decode}. */
@@ -75,7 +86,7 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
 
     /** The same for a chunk, which no version below storage format 3 reads. */
     public String encodeChunk(String carry) {
-        return withUnreadable(ZkJson.print(AclMessages.chunk(readable), carry));
+        return withUnreadable(ZkJson.print(AclMessages.chunk(readable, links), carry));
     }
 
     private String withUnreadable(String readableText) {

@@ -15,9 +15,11 @@ import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
+import io.tidemark.model.mirror.AclCopy;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -235,6 +237,30 @@ final class AclStoreTest {
         Formats.set(ensemble, 3);
         assertThat(one.alter(acls, List.of())).isEqualTo(ErrorCode.NONE);
         assertThat(two.known).isEqualTo(acls);
+    }
+
+    @Test
+    void shouldLetALinkRevokeOnlyWhatItHasAddedAndNobodyHasCreatedSince() {
+        Acl adopted = acl("app", "c");
+        Acl released = onGroup(Acl.Permission.DENY, "g");
+        Acl others = acl("app", "d");
+        List<Acl> all = List.of(A, B, adopted, released, others);
+        one.alter(List.of(A), List.of());
+        Formats.set(ensemble, 3);
+        copy(one, new AclCopy("west", List.of(others), List.of(), List.of()));
+        copy(one, new AclCopy("east", all, List.of(), List.of()));
+        two.alter(List.of(adopted), List.of());
+        copy(two, new AclCopy("east", List.of(), List.of(), List.of(released, others)));
+
+        Site restarted = new Site();
+        assertThat(restarted.store.content().orElseThrow().links()).isEqualTo(Map.of(B, "east", others, "west"));
+        copy(restarted, new AclCopy("east", List.of(), all, List.of()));
+        assertThat(one.known).containsExactlyInAnyOrder(A, adopted, released, others);
+    }
+
+    private void copy(Site site, AclCopy copy) {
+        site.store.copy(copy, outcome -> assertThat(outcome).isInstanceOf(AclStore.Outcome.Done.class));
+        loops.runAll();
     }
 
     private static Acl onGroup(Acl.Permission permission, String group) {
