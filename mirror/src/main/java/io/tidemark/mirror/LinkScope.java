@@ -9,6 +9,7 @@ import java.util.List;
 /** Which topics and groups of its source a link copies. Immutable. Making one compiles the patterns, so keep it while they stay. */
 public final class LinkScope {
     private static final int MAX_QUOTED = 60;
+    private static final List<String> SAMPLE_ENDS = List.of("0", "q", "Z", "-x", "_q.7-Xw.k3_Jv-9z");
 
     /**
      * The state of the source's brokers and of their tools. Each is named, because applications have topics such as {@code heartbeats},
@@ -53,6 +54,16 @@ public final class LinkScope {
 
     public boolean hasGroup(String group) {
         return matches(groups, group);
+    }
+
+    /** Whether it has every topic whose name begins so, as far as a few samples show. */
+    public boolean hasTopicsFrom(String prefix) {
+        return SAMPLE_ENDS.stream().allMatch(end -> hasTopic(prefix + end));
+    }
+
+    /** As {@link #hasTopicsFrom}. */
+    public boolean hasGroupsFrom(String prefix) {
+        return SAMPLE_ENDS.stream().allMatch(end -> hasGroup(prefix + end));
     }
 
     private static boolean matches(List<Pattern> patterns, String name) {

@@ -35,12 +35,20 @@ public record MirrorSettings(int lanes, int laneBytes, long uncommittedBytes, Ti
      * @param longestPause after failures
      * @param patience for how long a source must repeat what may be stale, such as that a topic is gone, before a mirror stops
      * @param timeout of a call to a source, beyond its wait
+     * @param sync how often topics, settings and ACLs are copied, and promoted topics are looked at
      */
-    public record Times(Duration tick, Duration maxWait, Duration longestPause, Duration patience, Duration timeout) {
+    public record Times(
+            Duration tick,
+            Duration maxWait,
+            Duration longestPause,
+            Duration patience,
+            Duration timeout,
+            Duration sync) {
         public static final Times DEFAULTS = new Times(
                 Duration.ofMillis(250),
                 Duration.ofMillis(500),
                 Duration.ofSeconds(2),
+                Duration.ofSeconds(30),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(30));
     }

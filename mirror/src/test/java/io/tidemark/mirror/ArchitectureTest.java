@@ -41,5 +41,6 @@ final class ArchitectureTest extends ArchitectureContract {
                 .and(named("BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy")));
         checkDeciders(resideInAPackage("io.tidemark.mirror.cutover..").and(named("Proof", "Reversal")));
         checkDeciders(named("CopyPlan", "GroupWatch", "PendingMove"));
+        checkDeciders(named("AclPlan", "TopicPlan", "TopicSurvey", "WantedAcls", "WantedSettings"));
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.core.config;
 
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
 import io.tidemark.record.ProducedLimits;
@@ -105,6 +106,14 @@ public final class KafkaConfigs {
         return List.copyOf(all.values());
     }
 
+    /** The value of each topic key for a topic without overrides, by a broker's file and the cluster's overrides. */
+    public static SortedMap<String, String> topicDefaults(Map<String, String> file, BrokerPolicy policy) {
+        SortedMap<String, String> defaults = new TreeMap<>();
+        ofTopic(LiveConfig.ofTopic(new TreeMap<>(), LiveConfig.ofBroker(BrokerPolicy.CLUSTER, file, policy)))
+                .forEach(entry -> defaults.put(entry.key(), text(entry.key(), entry.value())));
+        return defaults;
+    }
+
     /** A value as Kafka's clients can parse it: an interval that is empty here, for never, is the largest long there. */
     public static String text(String key, String value) {
         return value.isEmpty() && (key.equals("flush.ms") || key.equals("log.flush.interval.ms"))
@@ -121,6 +130,12 @@ public final class KafkaConfigs {
                 .or(() -> ReplicationThrottle.KEYS.find(key))
                 .map(KafkaConfigs::type)
                 .orElse(Type.UNKNOWN);
+    }
+
+    /** Whether a topic's key is only stored and shown, so that tools written for Kafka work. */
+    public static boolean hasNoEffect(String topicKey) {
+        return !topicKey.equals(KafkaTopicKeys.TIMESTAMP_DIFFERENCE_MAX.name())
+                && KafkaTopicKeys.ALL.stream().anyMatch(key -> key.name().equals(topicKey));
     }
 
     /** The broker's key that gives a topic's key its default, which Kafka calls a synonym. */

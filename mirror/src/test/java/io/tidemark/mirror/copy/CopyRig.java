@@ -56,7 +56,10 @@ final class CopyRig {
 
     private static final Duration TICK = Duration.ofMillis(50);
     private static final MirrorSettings SETTINGS = new MirrorSettings(
-            1, 1 << 20, 1_000, new MirrorSettings.Times(TICK, TICK, TICK.multipliedBy(4), PATIENCE, PATIENCE));
+            1,
+            1 << 20,
+            1_000,
+            new MirrorSettings.Times(TICK, TICK, TICK.multipliedBy(4), PATIENCE, PATIENCE, PATIENCE));
 
     final ScriptedSource source = new ScriptedSource();
     final ManualClock clock = new ManualClock();

@@ -4,6 +4,7 @@ import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.GroupSettingsStore;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.metrics.UnreadableItems;
+import io.tidemark.mirror.sync.LocalAcls;
 import io.tidemark.server.api.AclApi;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
@@ -24,6 +25,7 @@ import io.tidemark.server.peer.PeerConnections;
 import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.settings.LogLevels;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -97,6 +99,11 @@ final class GrpcInbound implements Transport.Inbound {
                 users.api(host.security()::policy),
                 quotas,
                 () -> ConfigFile.readAgain(host.configFile()));
+    }
+
+    @Override
+    public Optional<LocalAcls> acls() {
+        return Optional.of(new LinkedAcls(acls, host.security()::policy));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.mirror.groups.GroupCopier;
+import io.tidemark.mirror.sync.MirrorSync;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
@@ -139,7 +140,7 @@ public final class BrokerAssembly {
         internalTopics.onApplied(update);
         groups.onApplied(before);
         transactions.onApplied(before);
-        mirroring.groups().onLinks();
+        mirroring.onPush();
     }
 
     /** Listens, and joins the cluster. */
@@ -150,6 +151,7 @@ public final class BrokerAssembly {
                 "copy of group offsets",
                 () -> mirroring.copyGroups(new GroupMirroring(context, groups, ports.lags())),
                 GroupCopier::close);
+        steps.start("mirror sync", () -> mirroring.startSync(context, this, inbound.acls()), MirrorSync::close);
         RequestLayer requests =
                 steps.start("request layer", () -> new RequestLayer(context, this, ports), RequestLayer::close);
         Transport.Listening listening =

@@ -6,6 +6,9 @@ import io.tidemark.mirror.copy.MirroredReplicas;
 import io.tidemark.mirror.groups.GroupCopier;
 import io.tidemark.mirror.groups.GroupEnvironment;
 import io.tidemark.mirror.groups.LocalGroups;
+import io.tidemark.mirror.sync.LocalAcls;
+import io.tidemark.mirror.sync.MirrorSync;
+import io.tidemark.mirror.sync.SyncEnvironment;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.api.SourceCalls;
@@ -21,6 +24,7 @@ public final class Mirroring {
     private final SourceCalls sourceCalls;
     private final Function<LocalGroups, GroupCopier> newGroups;
     private volatile @Nullable GroupCopier groups;
+    private volatile Optional<MirrorSync> sync = Optional.empty();
 
     Mirroring(BrokerContext context, ReplicationAssembly replication, Transport.Peers peers) {
         BrokerEnvironment environment = context.environment();
@@ -52,6 +56,27 @@ public final class Mirroring {
                 environment.mirrorSettings(),
                 environment.clock(),
                 environment.loops()));
+    }
+
+    /** Once the ACLs are read, and before the first push. */
+    MirrorSync startSync(BrokerContext context, BrokerAssembly broker, Optional<LocalAcls> acls) {
+        BrokerEnvironment environment = context.environment();
+        MirrorSync started = new MirrorSync(new SyncEnvironment(
+                broker.peers().sources(),
+                new LinkedCluster(
+                        context, broker.controller(), broker.replication().local(), environment.randomness("mirrors")),
+                acls,
+                problems,
+                environment.mirrorSettings().times(),
+                environment.clock(),
+                environment.loops()));
+        sync = Optional.of(started);
+        return started;
+    }
+
+    void onPush() {
+        groups().onLinks();
+        sync.ifPresent(MirrorSync::onPush);
     }
 
     public MirroredReplicas replicas() {

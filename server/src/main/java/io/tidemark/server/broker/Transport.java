@@ -7,6 +7,7 @@ import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.mirror.source.Sources;
+import io.tidemark.mirror.sync.LocalAcls;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.Endpoint;
@@ -89,6 +90,11 @@ public interface Transport {
     /** The incoming side, before it listens. */
     interface Inbound {
         RequestPorts ports();
+
+        /** What links change the ACLs with; the simulator has none. */
+        default Optional<LocalAcls> acls() {
+            return Optional.empty();
+        }
 
         /** Starts to accept requests. Those of clients go to {@code requests}. */
         Listening listen(RequestLayer requests) throws StartFailure;

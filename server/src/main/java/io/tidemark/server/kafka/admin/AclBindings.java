@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Translates between ACLs and Kafka's bindings, which have the fields of a {@link Creation}. A binding becomes a strict entry, which
  * keeps its meaning and is listed as it was written. Pure.
  */
-final class AclBindings {
+public final class AclBindings {
     // Kafka's ids. Those of UNKNOWN and ANY are the same in all four enums.
     private static final int ANY = 1;
     private static final int MATCH = 2;
@@ -80,6 +80,15 @@ final class AclBindings {
             return new Acl(permission, principal[1], access, true, binding.host(), literal, principal[0]);
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** {@link #toAcl} outside a request: a binding without a counterpart throws {@link IllegalArgumentException}. */
+    public static Acl translate(Creation binding) {
+        try {
+            return toAcl(binding);
+        } catch (Refusal e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 

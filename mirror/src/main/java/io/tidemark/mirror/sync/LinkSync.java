@@ -1,0 +1,91 @@
+package io.tidemark.mirror.sync;
+
+import io.tidemark.mirror.LinkProblems;
+import io.tidemark.mirror.LinkScope;
+import io.tidemark.mirror.MirrorSettings;
+import io.tidemark.mirror.source.SourceCluster;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.model.TopicState;
+import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.EventLoop;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** The rounds of one link on one broker, while the link stays as it is. Confined to the loop. */
+final class LinkSync {
+    /** After a failure, a round comes so many times sooner. */
+    private static final int RETRY_SPEED = 6;
+
+    private final SyncEnvironment environment;
+    private final Round round;
+    private final boolean isController;
+    private final TopicSync topics = new TopicSync();
+    private final AclSync acls = new AclSync();
+    private final PromotionWatch watch = new PromotionWatch();
+    private Cancellable timer = () -> {};
+    private boolean isClosed;
+
+    /** @param isController whether this broker also copies, or only watches */
+    LinkSync(SyncEnvironment environment, EventLoop loop, MirrorLink link, LinkScope scope, boolean isController) {
+        this.environment = environment;
+        this.isController = isController;
+        SourceCluster source = new SourceCluster(
+                environment.sources(),
+                link.name(),
+                link.sourceClusterId(),
+                loop,
+                environment.times().timeout());
+        this.round = new Round(environment, loop, source, link, scope, () -> !isClosed);
+    }
+
+    void start() {
+        run(false);
+    }
+
+    void close() {
+        isClosed = true;
+        timer.cancel();
+        round.source().close();
+    }
+
+    /** @param isSecondReading whether the round follows another at once, to confirm its plans */
+    private void run(boolean isSecondReading) {
+        CompletableFuture<Boolean> copied = isController ? copy() : CompletableFuture.completedFuture(false);
+        MirrorSettings.Times times = environment.times();
+        SourceException.settle(
+                copied.thenCompose(isUnconfirmed -> watch.run(round).thenApply(done -> isUnconfirmed)),
+                round.loop(),
+                isUnconfirmed -> {
+                    round.report(LinkProblems.Kind.SOURCE, new TreeMap<>());
+                    boolean readsAgain = isUnconfirmed && !isSecondReading;
+                    schedule(readsAgain ? times.tick() : times.sync(), readsAgain);
+                },
+                failure -> {
+                    SortedMap<String, String> problem = new TreeMap<>();
+                    problem.put(isController ? "topics, settings and ACLs" : "promoted topics", failure.getMessage());
+                    round.report(LinkProblems.Kind.SOURCE, problem);
+                    schedule(times.sync().dividedBy(RETRY_SPEED), false);
+                });
+    }
+
+    /** ACLs come first, so that no new topic is open for lack of its first one. */
+    private CompletableFuture<Boolean> copy() {
+        // One broker that is cut off from its cluster must not confirm itself, or hide new topics for ever.
+        round.source().distrustMetadata();
+        return round.source().metadata(null).thenCompose(metadata -> {
+            SortedMap<String, TopicState> here = environment.cluster().topics();
+            TopicSurvey survey = TopicSurvey.of(round.link().name(), round.scope(), metadata, here);
+            return acls.run(round, survey)
+                    .thenCompose(first -> topics.run(round, survey, here).thenApply(second -> first || second));
+        });
+    }
+
+    private void schedule(Duration pause, boolean isSecondReading) {
+        if (!isClosed) {
+            timer = round.loop().schedule(pause, () -> run(isSecondReading));
+        }
+    }
+}
