@@ -18,6 +18,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannel;
@@ -277,6 +278,11 @@ final class SimPeers
                 token -> new ClusterEvent.DamageReported(
                         token, threads.id(), epoch, report.topicId(), report.partition(), report.leaderEpoch()),
                 result -> answer.accept(result instanceof Answer.Done ? ErrorCode.NONE : error(result)));
+    }
+
+    @Override
+    public void reportMirrors(List<MirrorReport> reports) {
+        askController(MessageKind.ADMIN, token -> new ClusterEvent.MirrorsReported(token, reports), result -> {});
     }
 
     /** False if no controller is known. */

@@ -40,6 +40,7 @@ import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
+import io.tidemark.model.mirror.MirrorChange;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -442,6 +443,21 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<StorageFormat.Upgrade> upgradeFormat(int format, Wire.Effect effect) {
         return calls.ask(AdminRequests.upgradeFormat(format, effect));
+    }
+
+    /** As {@link #alterMirror(MirrorChange, Wire.Effect)}, applied. */
+    public CompletableFuture<String> alterMirror(MirrorChange change) {
+        return alterMirror(change, Wire.Effect.APPLIED);
+    }
+
+    /**
+     * Changes a link or its topics, and completes with the link's name once that is durable. It does not ask the source: a switch or a
+     * truncation is carried out as given.
+     *
+     * @throws IllegalArgumentException for {@link MirrorChange.AddTopic}, which only a link itself may ask for
+     */
+    public CompletableFuture<String> alterMirror(MirrorChange change, Wire.Effect effect) {
+        return calls.ask(AdminRequests.alterMirror(change, effect));
     }
 
     /** Returns the ACLs and super users, as known to whichever broker responds. */

@@ -5,6 +5,7 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.FindingsMapper;
+import io.tidemark.mapping.MirrorChangeMapper;
 import io.tidemark.mapping.QuotaMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
@@ -38,6 +39,7 @@ import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
+import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
@@ -290,6 +292,18 @@ public final class AdminRequests {
                         .setControllerEpoch(controllerEpoch)
                         .build(),
                 response -> controllerEpoch);
+    }
+
+    /**
+     * Returns the link's name.
+     *
+     * @throws IllegalArgumentException for {@link MirrorChange.AddTopic}
+     */
+    public static AdminRequest<?, ?, String> alterMirror(MirrorChange change, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAlterMirrorMethod(),
+                MirrorChangeMapper.toWire(change, effect == Wire.Effect.VALIDATE_ONLY),
+                response -> change.link());
     }
 
     /** Returns the storage format before and after. */

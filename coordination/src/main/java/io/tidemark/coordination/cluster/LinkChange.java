@@ -37,12 +37,7 @@ final class LinkChange {
     }
 
     static Answer alter(ClusterDraft draft, MirrorLink old, MirrorChange.AlterLink change, Effect effect) {
-        MirrorLink next = new MirrorLink(
-                old.name(),
-                old.sourceClusterId(),
-                change.scope().orElse(old.scope()),
-                change.bytesPerSecond().orElse(old.bytesPerSecond()),
-                change.isPaused().orElse(old.isPaused()));
+        MirrorLink next = change.appliedTo(old);
         return next.equals(old) ? new Answer.Done() : put(draft, next, bytes(next) - bytes(old), effect);
     }
 

@@ -39,7 +39,17 @@ public sealed interface MirrorChange {
     /** Changes what is present. A narrower scope keeps the mirrors that exist. */
     record AlterLink(
             String link, Optional<MirrorLink.Scope> scope, OptionalLong bytesPerSecond, Optional<Boolean> isPaused)
-            implements MirrorChange {}
+            implements MirrorChange {
+        /** The link after this change. */
+        public MirrorLink appliedTo(MirrorLink old) {
+            return new MirrorLink(
+                    old.name(),
+                    old.sourceClusterId(),
+                    scope.orElse(old.scope()),
+                    bytesPerSecond.orElse(old.bytesPerSecond()),
+                    isPaused.orElse(old.isPaused()));
+        }
+    }
 
     /** Refused while a topic of the link is a mirror. */
     record DeleteLink(String link) implements MirrorChange {}

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerRequest;
+import io.tidemark.wire.v1.AlterMirrorRequest;
 import io.tidemark.wire.v1.AlterReassignmentRequest;
 import io.tidemark.wire.v1.ElectLeadersResponse;
 import io.tidemark.wire.v1.MovePartitionsResponse;
@@ -29,6 +30,8 @@ final class AdminDetails {
             return "reassignment:" + start.getId();
         } else if (request instanceof AlterReassignmentRequest alter) {
             return "reassignment:" + alter.getId();
+        } else if (request instanceof AlterMirrorRequest mirror) {
+            return "link:" + mirror.getLink();
         }
         for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
             if (field.getName().equals("name")) {

@@ -12,6 +12,8 @@ import io.tidemark.wire.v1.AdoptTopicResponse;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
 import io.tidemark.wire.v1.AlterBrokerRequest;
+import io.tidemark.wire.v1.AlterMirrorRequest;
+import io.tidemark.wire.v1.AlterMirrorResponse;
 import io.tidemark.wire.v1.AlterReassignmentRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
@@ -93,6 +95,8 @@ public final class AdminRequest<Q, A extends Message> {
             RestoreTierResponse.getDefaultInstance(),
             alterClusterAnd((caller, request) -> caller.refusal(Operation.CREATE, request.getName())
                     .or(() -> caller.refusal(Operation.ALTER_CONFIGS, request.getName()))));
+    public static final AdminRequest<AlterMirrorRequest, AlterMirrorResponse> ALTER_MIRROR =
+            new AdminRequest<>("AlterMirror", AlterMirrorResponse.getDefaultInstance(), onCluster(Operation.ALTER));
     public static final AdminRequest<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = new AdminRequest<>(
             "RemoveStrays",
             RemoveStraysResponse.getDefaultInstance(),
@@ -165,6 +169,7 @@ public final class AdminRequest<Q, A extends Message> {
             DELETE_RECORDS,
             ADOPT_TOPIC,
             RESTORE_TIER,
+            ALTER_MIRROR,
             REMOVE_STRAYS,
             TRANSFER_LEADER,
             ELECT_LEADERS,

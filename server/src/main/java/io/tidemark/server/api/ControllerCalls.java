@@ -29,6 +29,7 @@ import io.tidemark.wire.v1.AdoptTopicResponse;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
 import io.tidemark.wire.v1.AlterBrokerRequest;
+import io.tidemark.wire.v1.AlterMirrorResponse;
 import io.tidemark.wire.v1.AlterReassignmentRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
@@ -127,6 +128,11 @@ public final class ControllerCalls {
                     },
                     Answer.TierRestored.class,
                     TierRestoreMapper::toWire),
+            ControllerCall.of(
+                    AdminRequest.ALTER_MIRROR,
+                    MirrorAlterations::event,
+                    Answer.Done.class,
+                    done -> AlterMirrorResponse.getDefaultInstance()),
             REMOVE_STRAYS,
             ofTopicConfigs(AdminRequest.ALTER_TOPIC, (request, context) -> alterTopic(request)),
             ofTopicConfigs(AdminRequest.RECONFIGURE_TOPIC, (request, context) -> reconfigureTopic(request)),
@@ -315,7 +321,7 @@ public final class ControllerCalls {
         return token -> new ClusterEvent.BrokerConfigsRequested(token, change, effect(request.getValidateOnly()));
     }
 
-    private static ClusterEvent.Effect effect(boolean validateOnly) {
+    static ClusterEvent.Effect effect(boolean validateOnly) {
         return validateOnly ? ClusterEvent.Effect.SAID : ClusterEvent.Effect.APPLIED;
     }
 }

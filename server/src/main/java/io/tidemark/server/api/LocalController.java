@@ -1,14 +1,17 @@
 package io.tidemark.server.api;
 
 import com.google.protobuf.Message;
+import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.IsrProposal;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.server.api.mapping.ControllerMapper;
+import io.tidemark.server.api.mapping.MirrorReportMapper;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
 import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
@@ -17,6 +20,9 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import io.tidemark.wire.internal.v1.ReportMirrorsRequest;
+import io.tidemark.wire.internal.v1.ReportMirrorsResponse;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -72,6 +78,19 @@ public final class LocalController {
                         partition,
                         request.getLeaderEpoch()),
                 result -> answer.accept(ControllerMapper.damageTaken(result)));
+    }
+
+    public void reportMirrors(ReportMirrorsRequest request, Consumer<ReportMirrorsResponse> answer) {
+        List<MirrorReport> reports;
+        try {
+            reports = MirrorReportMapper.fromWire(request);
+        } catch (IllegalArgumentException e) {
+            answer.accept(ControllerMapper.mirrorsTaken(new Answer.Refused(ErrorCode.INVALID_REQUEST, e.toString())));
+            return;
+        }
+        controller.request(
+                token -> new ClusterEvent.MirrorsReported(token, reports),
+                result -> answer.accept(ControllerMapper.mirrorsTaken(result)));
     }
 
     public void controlledShutdown(ControlledShutdownRequest request, Consumer<ControlledShutdownResponse> answer) {

@@ -14,6 +14,7 @@ import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
+import io.tidemark.wire.v1.AlterMirrorRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicResponse;
@@ -102,7 +103,7 @@ public final class ReadYourWritesRoute implements AdminRoute {
                         .anyMatch(field -> field.getName().equals("validate_only"));
     }
 
-    /** Whether a view shows the change; null for a call that changes no topic, setting or format. */
+    /** Whether a view shows the change; null for a call that changes no topic, link, setting or format. */
     private static @Nullable Predicate<ClusterView> effect(Object request, Message response, ClusterView before) {
         if (response instanceof CreateTopicResponse created) {
             TopicId id = TopicId.parse(created.getTopicId());
@@ -142,6 +143,8 @@ public final class ReadYourWritesRoute implements AdminRoute {
             int scope = change.hasBrokerId() ? change.getBrokerId() : BrokerPolicy.CLUSTER;
             List<Collection<String>> keys = List.of(change.getSetMap().keySet(), change.getUnsetList());
             return now -> agree(keys, now.policy().configsOf(scope), after.getConfigsMap());
+        } else if (request instanceof AlterMirrorRequest change) {
+            return MirrorAlterations.effect(change, before);
         }
         return response instanceof UpgradeFormatResponse upgraded ? now -> now.format() >= upgraded.getFormat() : null;
     }

@@ -15,6 +15,7 @@ import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.TopicAdoption;
+import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
@@ -124,6 +125,11 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public IsrChannel isrChanges() {
         return isrChanges;
+    }
+
+    @Override
+    public void reportMirrors(List<MirrorReport> reports) {
+        channel.reportMirrors(reports);
     }
 
     @Override

@@ -73,7 +73,7 @@ public interface Transport {
         }
 
         /** Sends them to the controller once; a leader repeats what has had no effect. */
-        default void reportMirrors(List<MirrorReport> reports) {}
+        void reportMirrors(List<MirrorReport> reports);
 
         /** The controller has changed; null while none is known. */
         void controllerIs(@Nullable Controller controller);

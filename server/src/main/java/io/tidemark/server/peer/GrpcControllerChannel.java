@@ -8,6 +8,7 @@ import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.partition.DamageReport;
@@ -20,6 +21,7 @@ import io.tidemark.server.api.ControllerCalls;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.mapping.ControllerMapper;
+import io.tidemark.server.api.mapping.MirrorReportMapper;
 import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.peer.UnaryCall.Unreachable;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
@@ -149,6 +151,15 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
                 (asked, to) -> local.decide(call, asked, to),
                 reason -> new Forwarded.Answered<>(call.refusal(ErrorCode.INVALID_REQUEST, reason)));
         call(route, request, timeout, answer);
+    }
+
+    /** The response is of no use: a leader repeats its report until a push shows the result. */
+    public void reportMirrors(List<MirrorReport> reports) {
+        call(
+                new Route<>(ControllerServiceGrpc.getReportMirrorsMethod(), local::reportMirrors),
+                MirrorReportMapper.toWire(self.brokerId(), reports),
+                timeouts.controller(),
+                outcome -> {});
     }
 
     /** Asks once, in this broker's own name. The callback gets the error and its message. */

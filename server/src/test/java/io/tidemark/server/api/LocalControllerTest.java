@@ -1,6 +1,7 @@
 package io.tidemark.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -9,6 +10,7 @@ import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.MirrorChangeMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
@@ -17,10 +19,14 @@ import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.server.api.mapping.ControllerMapper;
 import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.MirrorReportMapper;
 import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
@@ -31,6 +37,8 @@ import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterMirrorRequest;
+import io.tidemark.wire.v1.AlterMirrorResponse;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
@@ -42,12 +50,16 @@ import io.tidemark.wire.v1.MovePartitionsResponse;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class LocalControllerTest {
@@ -72,6 +84,72 @@ final class LocalControllerTest {
 
     private <Q, A extends Message> void decide(MethodDescriptor<Q, A> method, Q request, Consumer<A> to) {
         controller.decide(AdminMethods.controllerCall(method).orElseThrow(), request, to);
+    }
+
+    @Test
+    void shouldPassOnEveryChangeOfALinkButTheAdditionOfATopic() {
+        TreeMap<Integer, Long> offsets = new TreeMap<>(Map.of(0, 0L, 1, 7L));
+        UUID source = new UUID(-1, 2);
+        MirrorLink.Scope scope = MirrorLink.Scope.of("a.*");
+        for (MirrorChange change : List.of(
+                new MirrorChange.CreateLink(new MirrorLink("old", "id", scope, 5, true)),
+                new MirrorChange.AlterLink("old", Optional.of(scope), OptionalLong.empty(), Optional.empty()),
+                new MirrorChange.AlterLink("old", Optional.empty(), OptionalLong.of(0), Optional.of(false)),
+                new MirrorChange.DeleteLink("old"),
+                new MirrorChange.Resume("old", List.of(), true),
+                new MirrorChange.Restart("old", "a", offsets),
+                new MirrorChange.Truncate("old", "a", offsets, Optional.empty()),
+                new MirrorChange.Truncate("old", "a", offsets, Optional.of(source)),
+                new MirrorChange.Switch("old", List.of("b", "a"), true),
+                new MirrorChange.Reverse("old", "a", source, offsets))) {
+            assertThat(alter(MirrorChangeMapper.toWire(change, true))).isEmpty();
+            assertThat((ClusterEvent.MirrorRequested) asked.remove(0))
+                    .extracting(ClusterEvent.MirrorRequested::change, ClusterEvent.MirrorRequested::effect)
+                    .containsExactly(change, ClusterEvent.Effect.SAID);
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> MirrorChangeMapper.toWire(
+                        new MirrorChange.AddTopic("old", "a", source, 1, new TreeMap<>()), false));
+    }
+
+    @Test
+    void shouldRefuseABadPatternTooManyOfThemAndAnUnknownChangeWithoutTheController() {
+        AlterMirrorRequest.Builder request = AlterMirrorRequest.newBuilder().setLink("old");
+        assertThat(alter(request.build())).contains("no change");
+        request.getCreateLinkBuilder().setName("old").getScopeBuilder().addGroups("(");
+        assertThat(alter(request.build())).contains("\"(\"", "RE2");
+        request.getAlterLinkBuilder().getScopeBuilder().addAllTopics(Collections.nCopies(501, "a"));
+        assertThat(alter(request.build())).contains("500 patterns");
+        request.getReverseBuilder().setSourceTopicId("x");
+        assertThat(alter(request.build())).contains("source_topic_id");
+        assertThat(asked).isEmpty();
+    }
+
+    /** Returns the message of the response. */
+    private String alter(AlterMirrorRequest request) {
+        List<AlterMirrorResponse> got = new ArrayList<>();
+        decide(AdminServiceGrpc.getAlterMirrorMethod(), request, got::add);
+        return got.get(0).getErrorMessage();
+    }
+
+    @Test
+    void shouldPassOnTheReportsOfMirrorsThatItKnows() {
+        List<MirrorReport> reports = Stream.<MirrorReport.Request>of(
+                        new MirrorReport.Stop("why"),
+                        new MirrorReport.RaiseEpoch(3),
+                        new MirrorReport.StartAt(9, 4),
+                        new MirrorReport.ResetDone(0),
+                        new MirrorReport.CaughtUp(5))
+                .map(request -> new MirrorReport(ID, new TopicPartition("a", 1), 2, request))
+                .toList();
+        var request = MirrorReportMapper.toWire(1, reports).toBuilder();
+        request.addReportsBuilder();
+
+        controller.reportMirrors(
+                request.build(),
+                response -> assertThat(response.getErrorValue()).isZero());
+
+        assertThat(asked).containsExactly(new ClusterEvent.MirrorsReported(42, reports));
     }
 
     @Test

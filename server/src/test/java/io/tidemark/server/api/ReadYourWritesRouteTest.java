@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.mapping.MirrorChangeMapper;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.PendingPush;
 import io.tidemark.server.status.States;
@@ -17,6 +21,7 @@ import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
+import io.tidemark.wire.v1.AlterMirrorResponse;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
@@ -29,8 +34,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +119,16 @@ final class ReadYourWritesRouteTest {
                     AlterBrokerConfigsResponse.newBuilder().putAllConfigs(SET).build(),
                     EMPTY,
                     view(BrokerPolicy.NONE.withConfigs(2, new TreeMap<>(SET)))),
+            ofMirror(new MirrorChange.Switch("old", List.of("orders"), true), Mode.PROMOTED, Mode.FAILED_OVER),
+            ofMirror(new MirrorChange.Resume("old", List.of("orders"), false), Mode.STOPPED, Mode.COPYING),
+            ofMirror(
+                    new MirrorChange.Truncate("old", "orders", new TreeMap<>(Map.of(0, 0L)), Optional.empty()),
+                    Mode.COPYING,
+                    Mode.RESETTING),
+            ofMirror(
+                    new MirrorChange.Reverse("old", "orders", new UUID(1, 1), new TreeMap<>()),
+                    Mode.NONE,
+                    Mode.COPYING),
             new Change<>(
                     AdminRequest.UPGRADE_FORMAT,
                     UpgradeFormatRequest.getDefaultInstance(),
@@ -200,6 +217,20 @@ final class ReadYourWritesRouteTest {
         List<Object> responses = new ArrayList<>();
         route.forward(new ControllerCall<>(change.kind(), null, null), change.request(), timeout, responses::add);
         return responses;
+    }
+
+    private static Change<?, ?> ofMirror(MirrorChange change, Mode before, Mode after) {
+        return new Change<>(
+                AdminRequest.ALTER_MIRROR,
+                MirrorChangeMapper.toWire(change, false),
+                AlterMirrorResponse.getDefaultInstance(),
+                inMode(before),
+                inMode(after));
+    }
+
+    private static ClusterView inMode(Mode mode) {
+        MirrorState mirror = new MirrorState(mode, "old", new UUID(1, 1), 0, -1, -1, 0, -1, "");
+        return view(BrokerPolicy.NONE, States.topic(States.partition(0, 1, 0, 1).withMirror(mirror)));
     }
 
     private static ClusterView view(BrokerPolicy policy, TopicState... topics) {

@@ -14,6 +14,7 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import io.tidemark.wire.internal.v1.ReportMirrorsResponse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -109,6 +110,14 @@ public final class ControllerMapper {
 
     public static ErrorCode fromWire(ReportDamageResponse wire) {
         return ErrorCodes.fromWire(wire.getError());
+    }
+
+    public static ReportMirrorsResponse mirrorsTaken(Answer answer) {
+        ErrorCode error =
+                answer instanceof Answer.Done ? ErrorCode.NONE : refused(answer).error();
+        return ReportMirrorsResponse.newBuilder()
+                .setError(ErrorCodes.toWire(error))
+                .build();
     }
 
     public static ControlledShutdownResponse shutdownProgress(Answer answer) {

@@ -22,6 +22,8 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import io.tidemark.wire.internal.v1.ReportMirrorsRequest;
+import io.tidemark.wire.internal.v1.ReportMirrorsResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 
 /** What brokers ask of the controller, if this one is it; else the answer is NOT_CONTROLLER. On the peers' listener only. */
@@ -52,6 +54,12 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     public void reportDamage(ReportDamageRequest request, StreamObserver<ReportDamageResponse> observer) {
         UnaryResponder<ReportDamageResponse> responder = responder(observer, "ReportDamage");
         controller.reportDamage(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
+    }
+
+    @Override
+    public void reportMirrors(ReportMirrorsRequest request, StreamObserver<ReportMirrorsResponse> observer) {
+        UnaryResponder<ReportMirrorsResponse> responder = responder(observer, "ReportMirrors");
+        controller.reportMirrors(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     @Override

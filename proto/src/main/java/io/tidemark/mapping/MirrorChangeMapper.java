@@ -1,0 +1,110 @@
+package io.tidemark.mapping;
+
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.wire.v1.AlterMirrorRequest;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** The messages of {@code mirror_change.proto} and their values. Pure. */
+public final class MirrorChangeMapper {
+    private MirrorChangeMapper() {}
+
+    /** @throws IllegalArgumentException for {@link MirrorChange.AddTopic}, which only a link itself may ask for */
+    public static AlterMirrorRequest toWire(MirrorChange change, boolean validateOnly) {
+        AlterMirrorRequest.Builder wire =
+                AlterMirrorRequest.newBuilder().setLink(change.link()).setValidateOnly(validateOnly);
+        if (change instanceof MirrorChange.CreateLink create) {
+            wire.setCreateLink(MirrorLinkMapper.toWire(create.wanted()));
+        } else if (change instanceof MirrorChange.AlterLink alter) {
+            AlterMirrorRequest.AlterLink.Builder altered = wire.getAlterLinkBuilder();
+            alter.scope().map(MirrorLinkMapper::toWire).ifPresent(altered::setScope);
+            alter.bytesPerSecond().ifPresent(altered::setBytesPerSecond);
+            alter.isPaused().ifPresent(altered::setPaused);
+        } else if (change instanceof MirrorChange.DeleteLink) {
+            wire.setDeleteLink(AlterMirrorRequest.DeleteLink.getDefaultInstance());
+        } else if (change instanceof MirrorChange.Resume resume) {
+            wire.getResumeBuilder()
+                    .addAllTopics(resume.topics())
+                    .setAcceptsMissedTombstones(resume.acceptsMissedTombstones());
+        } else if (change instanceof MirrorChange.Restart restart) {
+            wire.getRestartBuilder().setTopic(restart.topic()).putAllOffsets(restart.offsets());
+        } else if (change instanceof MirrorChange.Truncate truncate) {
+            AlterMirrorRequest.Truncate.Builder truncated =
+                    wire.getTruncateBuilder().setTopic(truncate.topic()).putAllOffsets(truncate.offsets());
+            truncate.sourceTopicId().map(UUID::toString).ifPresent(truncated::setSourceTopicId);
+        } else if (change instanceof MirrorChange.Switch switched) {
+            wire.getSwitchTopicsBuilder().addAllTopics(switched.topics()).setFailover(switched.isFailover());
+        } else if (change instanceof MirrorChange.Reverse reverse) {
+            wire.getReverseBuilder()
+                    .setTopic(reverse.topic())
+                    .setSourceTopicId(reverse.sourceTopicId().toString())
+                    .putAllOffsets(reverse.offsets());
+        } else {
+            throw new IllegalArgumentException("a link adds its topics itself: change its scope");
+        }
+        return wire.build();
+    }
+
+    /** @throws IllegalArgumentException if the request is malformed, or has a change of a newer version */
+    public static MirrorChange fromWire(AlterMirrorRequest wire) {
+        String link = wire.getLink();
+        return switch (wire.getChangeCase()) {
+            case CREATE_LINK -> {
+                if (!wire.getCreateLink().getName().equals(link)) {
+                    throw new IllegalArgumentException("create_link.name must equal link");
+                }
+                yield new MirrorChange.CreateLink(MirrorLinkMapper.fromWire(wire.getCreateLink()));
+            }
+            case ALTER_LINK -> fromWire(link, wire.getAlterLink());
+            case DELETE_LINK -> new MirrorChange.DeleteLink(link);
+            case RESUME ->
+                new MirrorChange.Resume(
+                        link, wire.getResume().getTopicsList(), wire.getResume().getAcceptsMissedTombstones());
+            case RESTART ->
+                new MirrorChange.Restart(
+                        link,
+                        wire.getRestart().getTopic(),
+                        new TreeMap<>(wire.getRestart().getOffsetsMap()));
+            case TRUNCATE -> fromWire(link, wire.getTruncate());
+            case SWITCH_TOPICS ->
+                new MirrorChange.Switch(
+                        link,
+                        wire.getSwitchTopics().getTopicsList(),
+                        wire.getSwitchTopics().getFailover());
+            case REVERSE -> fromWire(link, wire.getReverse());
+            case CHANGE_NOT_SET ->
+                throw new IllegalArgumentException("the request has no change that this version knows");
+        };
+    }
+
+    private static MirrorChange fromWire(String link, AlterMirrorRequest.AlterLink wire) {
+        return new MirrorChange.AlterLink(
+                link,
+                wire.hasScope() ? Optional.of(MirrorLinkMapper.fromWire(wire.getScope())) : Optional.empty(),
+                wire.hasBytesPerSecond() ? OptionalLong.of(wire.getBytesPerSecond()) : OptionalLong.empty(),
+                wire.hasPaused() ? Optional.of(wire.getPaused()) : Optional.empty());
+    }
+
+    private static MirrorChange fromWire(String link, AlterMirrorRequest.Truncate wire) {
+        return new MirrorChange.Truncate(
+                link,
+                wire.getTopic(),
+                new TreeMap<>(wire.getOffsetsMap()),
+                wire.hasSourceTopicId() ? Optional.of(topicId(wire.getSourceTopicId())) : Optional.empty());
+    }
+
+    private static MirrorChange fromWire(String link, AlterMirrorRequest.Reverse wire) {
+        return new MirrorChange.Reverse(
+                link, wire.getTopic(), topicId(wire.getSourceTopicId()), new TreeMap<>(wire.getOffsetsMap()));
+    }
+
+    private static UUID topicId(String text) {
+        try {
+            return UUID.fromString(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("source_topic_id is not a UUID", e);
+        }
+    }
+}
