@@ -19,6 +19,7 @@ public final class ProducerIds {
     private final LongSupplier brokerEpoch;
     private final int maxWaiters;
     private final LongConsumer onBlockEnd;
+    private final LongSupplier tagBits;
 
     private final ArrayDeque<Consumer<Allocated>> waiters = new ArrayDeque<>();
     private long nextId;
@@ -51,6 +52,18 @@ public final class ProducerIds {
             LongSupplier brokerEpoch,
             int maxWaiters,
             LongConsumer onBlockEnd) {
+        this(loop, controller, brokerEpoch, maxWaiters, onBlockEnd, () -> 0);
+    }
+
+    /** @param tagBits as {@link io.tidemark.model.ProducerIdTag#bits}, read for each id; blocks and {@code onBlockEnd} are without them */
+    public ProducerIds(
+            EventLoop loop,
+            ControllerChannel controller,
+            LongSupplier brokerEpoch,
+            int maxWaiters,
+            LongConsumer onBlockEnd,
+            LongSupplier tagBits) {
+        this.tagBits = tagBits;
         this.onBlockEnd = onBlockEnd;
         this.loop = loop;
         this.controller = controller;
@@ -65,13 +78,17 @@ public final class ProducerIds {
 
     private void onAllocate(Consumer<Allocated> answer) {
         if (waiters.isEmpty() && nextId < blockEnd) {
-            answer.accept(new Allocated(ErrorCode.NONE, nextId++));
+            answer.accept(next());
         } else if (waiters.size() >= maxWaiters) {
             answer.accept(Allocated.failed(ErrorCode.THROTTLED));
         } else {
             waiters.add(answer);
             askForBlock();
         }
+    }
+
+    private Allocated next() {
+        return new Allocated(ErrorCode.NONE, tagBits.getAsLong() | nextId++);
     }
 
     private void askForBlock() {
@@ -96,7 +113,7 @@ public final class ProducerIds {
 
     private void serve() {
         while (nextId < blockEnd && !waiters.isEmpty()) {
-            answerHead(new Allocated(ErrorCode.NONE, nextId++));
+            answerHead(next());
         }
         if (!waiters.isEmpty()) {
             askForBlock();

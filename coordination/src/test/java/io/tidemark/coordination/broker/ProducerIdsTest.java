@@ -6,11 +6,15 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdTag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ProducerIdsTest {
@@ -41,6 +45,36 @@ final class ProducerIdsTest {
         allocate(1);
         assertThat(answers).containsExactly(id(1000), id(1001), id(5000), id(5001));
         assertThat(epochsAsked).containsExactly(7L, 7L);
+    }
+
+    /** redpanda#31659: after a failover, new producers had the ids of copied ones, and their writes were dropped as retries. */
+    @Test
+    void shouldTagIdsFromFormatThreeOnAndMarkOnlyTheCounter() {
+        List<Long> blockEnds = new ArrayList<>();
+        AtomicInteger format = new AtomicInteger(2);
+        ProducerIds tagged = new ProducerIds(
+                loops.open("tagged"),
+                new RecordingChannel(),
+                () -> brokerEpoch,
+                MAX_WAITERS,
+                blockEnds::add,
+                () -> ProducerIdTag.bits("123456789", format.get()));
+        tagged.allocate(answers::add);
+        loops.runAll();
+        answer(new ControllerChannel.ProducerIdsAnswer(ErrorCode.NONE, 1000, 2));
+
+        format.set(3);
+        tagged.allocate(answers::add);
+        loops.runAll();
+
+        // The check value of CRC-32C is that of this text.
+        assertThat(answers).containsExactly(id(1000), id(((1 + 0xE3069283L % 4095) << 51) + 1001));
+        assertThat(blockEnds).containsExactly(1002L);
+        assertThat(IntStream.range(0, 100_000)
+                        .map(i -> ProducerIdTag.of("cluster" + i))
+                        .summaryStatistics())
+                .extracting(IntSummaryStatistics::getMin, IntSummaryStatistics::getMax)
+                .containsExactly(1, 4095);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.tidemark.mirror.sync.MirrorSync;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
+import io.tidemark.model.ProducerIdTag;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.replication.ReplicationAssembly;
@@ -105,7 +106,9 @@ public final class BrokerAssembly {
                 peers.controller(),
                 epoch::current,
                 MAX_PRODUCER_ID_WAITERS,
-                logs.restores()::gotProducerIds);
+                logs.restores()::gotProducerIds,
+                () -> ProducerIdTag.bits(
+                        identity.clusterId(), context.metadata().view().format()));
     }
 
     private Tiering startTiering() {
