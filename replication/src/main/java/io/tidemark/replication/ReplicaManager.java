@@ -212,7 +212,7 @@ public final class ReplicaManager {
         delete(update.deletedTopics());
         SortedSet<TopicPartition> named = new TreeSet<>();
         for (TopicState topic : update.topics()) {
-            LogConfig config = storage.configs().apply(topic.configs());
+            LogConfig config = configOf(topic);
             topic.partitions().values().stream()
                     .filter(state -> state.isReplica(local.id()))
                     .forEach(state -> guarded(state.partition(), () -> claim(state, config)));
@@ -333,6 +333,15 @@ public final class ReplicaManager {
         return find(name)
                 .filter(partition -> partition.view().role() != PartitionView.Role.NONE)
                 .isPresent();
+    }
+
+    /** All partitions of a topic are mirrors or none is, and the update that changes that names them all. */
+    private LogConfig configOf(TopicState topic) {
+        LogConfig config = storage.configs().apply(topic.configs());
+        return topic.partitions().values().stream()
+                        .anyMatch(state -> state.mirror().isMirror())
+                ? config.withoutRetention()
+                : config;
     }
 
     private void keepAsStray(Log log) {

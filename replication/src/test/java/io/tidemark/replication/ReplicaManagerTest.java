@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.config.RetentionConfig;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
@@ -15,6 +16,7 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
@@ -40,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Broker 1 over real logs on a simulated disk. */
@@ -57,6 +60,30 @@ final class ReplicaManagerTest {
 
     private static PartitionState alone(int leaderEpoch, int partitionEpoch) {
         return States.led(1, leaderEpoch).replicas(1).at(partitionEpoch, 1);
+    }
+
+    @Test
+    void shouldSuspendAMirrorsRetentionButNotItsEvictionUntilTheSwitch() {
+        RetentionConfig own = RetentionConfig.DEFAULTS.withLimits(5, 7);
+        broker.config = LogConfig.DEFAULTS.with(own);
+        UUID source = new UUID(1, 1);
+
+        broker.manager.apply(ReplicaBroker.update(true, alone(1, 0).withMirror(MirrorState.copying("old", source, 0))));
+        LogConfig copying =
+                broker.manager.find(T0).orElseThrow().log().tiering().config();
+        MirrorState promoted = new MirrorState(MirrorState.Mode.PROMOTED, "old", source, 0, -1, 2, 0, 0, "");
+        broker.manager.apply(ReplicaBroker.update(false, alone(2, 1).withMirror(promoted)));
+
+        assertThat(copying.retention()).isEqualTo(own.withLimits(-1, -1));
+        assertThat(copying.tiering().local(copying.retention())).isEqualTo(own);
+        assertThat(broker.manager
+                        .find(T0)
+                        .orElseThrow()
+                        .log()
+                        .tiering()
+                        .config()
+                        .retention())
+                .isEqualTo(own);
     }
 
     private static PartitionState named(TopicPartition name, TopicId id, PartitionState state) {

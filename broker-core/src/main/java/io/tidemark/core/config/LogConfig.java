@@ -69,6 +69,18 @@ public record LogConfig(
         return new LogConfig(segments, messages, changed, compaction, flush, producerIdExpiration, tiering);
     }
 
+    /** Of a mirror, whose log start follows its source's. A tiered one still evicts local segments, as it would with retention. */
+    public LogConfig withoutRetention() {
+        RetentionConfig local = tiering.local(retention);
+        return with(retention.withLimits(RetentionConfig.UNLIMITED, RetentionConfig.UNLIMITED))
+                .with(new TieringConfig(
+                        tiering.enabled(),
+                        local.maxAgeMs(),
+                        local.maxBytes(),
+                        tiering.copyDisabled(),
+                        tiering.uploadInterval()));
+    }
+
     /** The same with another compaction. */
     public LogConfig with(CompactionConfig changed) {
         return new LogConfig(segments, messages, retention, changed, flush, producerIdExpiration, tiering);
