@@ -99,10 +99,10 @@ public final class KafkaConfigs {
         SortedMap<String, ConfigEntry> all = new TreeMap<>();
         TopicKeys.withoutBrokerKey().forEach(key -> all.put(key.name(), LiveConfig.entry(key, Source.TOPIC, Map.of())));
         entries.forEach(entry -> all.put(entry.key(), entry));
-        // Tools copy what they are shown to clusters of Kafka, which refuse this key.
-        all.computeIfPresent(
-                TopicKeys.UPLOAD_INTERVAL.topic().name(),
-                (key, entry) -> entry.source() == Source.TOPIC ? entry : null);
+        // Tools copy what they are shown to clusters of Kafka, which refuse these keys.
+        for (String own : List.of(TopicKeys.UPLOAD_INTERVAL.topic().name(), MirrorKeys.READ_ONLY)) {
+            all.computeIfPresent(own, (key, entry) -> entry.source() == Source.TOPIC ? entry : null);
+        }
         return List.copyOf(all.values());
     }
 
@@ -112,6 +112,11 @@ public final class KafkaConfigs {
         ofTopic(LiveConfig.ofTopic(new TreeMap<>(), LiveConfig.ofBroker(BrokerPolicy.CLUSTER, file, policy)))
                 .forEach(entry -> defaults.put(entry.key(), text(entry.key(), entry.value())));
         return defaults;
+    }
+
+    /** The entry of {@link MirrorKeys#READ_ONLY} that {@link #ofTopic} leaves out. */
+    public static ConfigEntry defaultOfReadOnly() {
+        return LiveConfig.entry(TopicKeys.READ_ONLY, Source.TOPIC, Map.of());
     }
 
     /** A value as Kafka's clients can parse it: an interval that is empty here, for never, is the largest long there. */

@@ -11,9 +11,14 @@ import java.time.Duration;
  *     message.timestamp.after.max.ms}, KAFKA-14991)
  * @param timestampBeforeMax with {@code CREATE_TIME}: a record dated so far before the broker's wall clock is refused ({@code
  *     message.timestamp.before.max.ms})
+ * @param readOnly every batch is refused ({@code read.only})
  */
 public record MessageConfig(
-        int maxBytes, TimestampType timestampType, Duration timestampAfterMax, Duration timestampBeforeMax) {
+        int maxBytes,
+        TimestampType timestampType,
+        Duration timestampAfterMax,
+        Duration timestampBeforeMax,
+        boolean readOnly) {
     /** What a broker without any configured value uses. */
     public static final MessageConfig DEFAULTS =
             new MessageConfig(1_048_588, TimestampType.CREATE_TIME, Duration.ofHours(1));
@@ -32,6 +37,12 @@ public record MessageConfig(
             throw new IllegalArgumentException(
                     "the maximum batch size must be positive, and timestamp limits must not be negative: " + maxBytes);
         }
+    }
+
+    /** Of a topic that takes writes. */
+    public MessageConfig(
+            int maxBytes, TimestampType timestampType, Duration timestampAfterMax, Duration timestampBeforeMax) {
+        this(maxBytes, timestampType, timestampAfterMax, timestampBeforeMax, false);
     }
 
     /** Without a limit for timestamps of the past. */
@@ -61,11 +72,11 @@ public record MessageConfig(
 
     /** The same with another largest batch. */
     public MessageConfig withMaxBytes(int limitBytes) {
-        return new MessageConfig(limitBytes, timestampType, timestampAfterMax, timestampBeforeMax);
+        return new MessageConfig(limitBytes, timestampType, timestampAfterMax, timestampBeforeMax, readOnly);
     }
 
     /** The same with other timestamps. */
     public MessageConfig withTimestamps(TimestampType type, Duration afterMax) {
-        return new MessageConfig(maxBytes, type, afterMax, timestampBeforeMax);
+        return new MessageConfig(maxBytes, type, afterMax, timestampBeforeMax, readOnly);
     }
 }

@@ -132,7 +132,8 @@ public final class TopicConfig {
                 given(TopicKeys.MAX_MESSAGE_BYTES).orElse(defaults.maxBytes()),
                 given(TopicKeys.TIMESTAMP_TYPE).orElse(defaults.timestampType()),
                 given(TopicKeys.TIMESTAMP_AFTER_MAX).or(() -> either).orElse(defaults.timestampAfterMax()),
-                given(TopicKeys.TIMESTAMP_BEFORE_MAX).or(() -> either).orElse(defaults.timestampBeforeMax()));
+                given(TopicKeys.TIMESTAMP_BEFORE_MAX).or(() -> either).orElse(defaults.timestampBeforeMax()),
+                config.given(TopicKeys.READ_ONLY).orElse(defaults.readOnly()));
     }
 
     /** A topic's own lag counts where it contradicts the broker's other one. */

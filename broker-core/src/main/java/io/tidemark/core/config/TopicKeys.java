@@ -179,8 +179,13 @@ final class TopicKeys {
             .withDefault("false")
             .doc("Whether tiering may be disabled, which deletes the topic's records in the bucket; false by default.");
 
+    static final ConfigKey<Boolean> READ_ONLY = ConfigKey.bool(MirrorKeys.READ_ONLY)
+            .withDefault("false")
+            .doc(
+                    "Whether producers are refused with POLICY_VIOLATION; open transactions can still end. It needs storage format 3; false by default.");
+
     /** The documented keys that only a topic has. */
-    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE);
+    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY);
 
     /**
      * One row of the table.

@@ -46,6 +46,7 @@ final class KafkaTopicValuesTest {
             min.compaction.lag.ms 0 LONG->9000000000000
             min.insync.replicas 1 100 101->100 INT->100
             preallocate false True->true
+            read.only false True->true
             remote.copy.lag.bytes -1 LONG
             remote.copy.lag.ms -1 LONG
             remote.log.copy.disable false true

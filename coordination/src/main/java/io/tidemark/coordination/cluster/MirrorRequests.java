@@ -120,7 +120,7 @@ final class MirrorRequests {
         } else if (change instanceof MirrorChange.Truncate truncate) {
             MirrorTopics.truncate(draft, truncate);
         } else if (change instanceof MirrorChange.Reverse reverse) {
-            MirrorTopics.reverse(draft, reverse);
+            MirrorTopics.reverse(draft, topic, reverse);
         }
     }
 

@@ -1,10 +1,12 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.core.config.MirrorKeys;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.mirror.MirrorChange;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -105,7 +107,13 @@ final class MirrorTopics {
     }
 
     /** A repetition truncates only the partitions that an earlier attempt did not reach. */
-    static void reverse(ClusterDraft draft, MirrorChange.Reverse change) {
+    static void reverse(ClusterDraft draft, Topic topic, MirrorChange.Reverse change) {
+        if (MirrorKeys.isReadOnly(topic.configs())) {
+            // The fence of the earlier cut-over would refuse the producers after the next one.
+            SortedMap<String, String> configs = new TreeMap<>(topic.configs());
+            configs.remove(MirrorKeys.READ_ONLY);
+            draft.putConfigs(topic, configs);
+        }
         forEachOffset(draft, change.topic(), change.offsets(), (partition, offset) -> {
             MirrorState old = partition.mirror();
             if (!old.isMirror() || MirrorSteps.awaitsReverse(old)) {

@@ -200,6 +200,7 @@ final class TopicChange {
         long growth = ClusterUsage.overrideBytes(configs) - ClusterUsage.overrideBytes(topic.configs());
         Optional<Answer.Refused> refusal = tierRules
                 .ofChange(draft, topic, configs)
+                .or(() -> TopicRules.ofReadOnly(draft, topic.name(), configs))
                 .or(() -> new CapacityCheck(draft).of(ClusterLimit.TOPIC_OVERRIDE_BYTES, growth));
         if (refusal.isPresent()) {
             draft.reply(request.token(), refusal.get());
@@ -274,6 +275,7 @@ final class TopicChange {
                 .or(() -> TopicRules.refusal(wanted.configs())
                         .or(() -> BatchSizeLimit.refusal(wanted.configs()))
                         .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)))
+                .or(() -> TopicRules.ofReadOnly(draft, wanted.name(), wanted.configs()))
                 .or(() -> draft.topics().containsKey(wanted.name())
                         ? Optional.empty()
                         : tierRules.ofEnabling(draft, wanted.name(), wanted.configs()));

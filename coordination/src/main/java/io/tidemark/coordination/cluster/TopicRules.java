@@ -2,7 +2,11 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.config.KafkaConfigs;
+import io.tidemark.core.config.MirrorKeys;
 import io.tidemark.core.config.TopicConfig;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TopicNames;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +38,20 @@ final class TopicRules {
         }
         return TopicConfig.parse(configs) instanceof ConfigOutcome.Invalid<TopicConfig> invalid
                 ? Optional.of(invalid.message())
+                : Optional.empty();
+    }
+
+    /** Against overrides that make the topic read-only, if it cannot be. */
+    static Optional<Answer.Refused> ofReadOnly(ClusterDraft draft, String topic, SortedMap<String, String> configs) {
+        if (!MirrorKeys.isReadOnly(configs)) {
+            return Optional.empty();
+        }
+        if (TopicNames.isInternal(topic)) {
+            return Optional.of(new Answer.Refused(
+                    ErrorCode.INVALID_CONFIG, "the internal topic " + topic + " cannot be read-only"));
+        }
+        return draft.format() < StorageFormat.MIRRORS
+                ? Optional.of(FormatUpgrade.needed(draft, MirrorKeys.READ_ONLY + "=true", StorageFormat.MIRRORS))
                 : Optional.empty();
     }
 

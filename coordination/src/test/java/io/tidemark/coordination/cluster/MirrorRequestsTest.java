@@ -1,6 +1,7 @@
 package io.tidemark.coordination.cluster;
 
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
+import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
 import static io.tidemark.coordination.cluster.ClusterFixture.answer;
 import static io.tidemark.coordination.cluster.MirrorFixture.LINK;
 import static io.tidemark.coordination.cluster.MirrorFixture.SOURCE;
@@ -198,6 +199,31 @@ final class MirrorRequestsTest {
                 change(cluster, new MirrorChange.Reverse(LINK, "t", OTHER, offsets(0, 0, 0))),
                 ErrorCode.POLICY_VIOLATION,
                 "already a mirror");
+    }
+
+    @Test
+    void shouldLiftTheFenceOfATopicThatIsReversed() {
+        TierFixture.create(cluster, "read.only=TRUE", "retention.ms=5");
+        assertThat(TierFixture.topic(cluster).configs()).containsEntry("read.only", "true");
+
+        change(cluster, new MirrorChange.Reverse(LINK, "t", SOURCE, offsets(1, 2, 3)));
+
+        assertThat(TierFixture.topic(cluster).configs()).containsOnlyKeys("retention.ms");
+        assertThat(modes(cluster)).containsOnly(Mode.RESETTING);
+    }
+
+    @Test
+    void shouldMakeNoTopicReadOnlyThatOlderBrokersOrCoordinatorsWrite() {
+        ClusterFixture older = ClusterFixture.ofBrokers(1);
+        assertRefused(TierFixture.create(older, "read.only=true"), ErrorCode.FORMAT_TOO_OLD, "upgrade-format");
+        TierFixture.create(older, "read.only=false");
+        assertRefused(TierFixture.alter(older, "read.only=true"), ErrorCode.FORMAT_TOO_OLD, "upgrade-format");
+
+        TopicSpec offsets = new TopicSpec(TopicNames.OFFSETS, 1, 1, TierFixture.settings("read.only=true"));
+        assertRefused(
+                cluster.on(new ClusterEvent.TopicCreationRequested(TOKEN, offsets, TOPIC_ID, 0)),
+                ErrorCode.INVALID_CONFIG,
+                "internal");
     }
 
     @Test

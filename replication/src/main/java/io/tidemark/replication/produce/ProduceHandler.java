@@ -202,10 +202,7 @@ public final class ProduceHandler {
                     queued.onQueued(sizeBytes, queue.shouldDrain());
                     return turn -> {
                         try {
-                            onResult.accept(
-                                    replicas.storageFailures().isTripped()
-                                            ? storageFailed(copy)
-                                            : write(partition, copy, header, turn));
+                            onResult.accept(writeQueued(partition, copy, header, turn));
                         } catch (RuntimeException e) {
                             // The failure of the task is reported, but the connection must not wait for ever.
                             onResult.accept(new Written(
@@ -216,6 +213,23 @@ public final class ProduceHandler {
                         queued.onDone();
                     };
                 });
+    }
+
+    /** A cut-over counts on a read-only topic not to grow, however long the part has waited. */
+    private Written writeQueued(Partition partition, Produce.Part part, Produce.Request header, AppendQueue.Turn turn) {
+        if (replicas.storageFailures().isTripped()) {
+            return storageFailed(part);
+        }
+        return topics.apply(part.partition()).messages().readOnly()
+                ? readOnly(part)
+                : write(partition, part, header, turn);
+    }
+
+    private Written readOnly(Produce.Part part) {
+        return refused(
+                part,
+                ErrorCode.POLICY_VIOLATION,
+                "topic " + part.partition().topic() + " takes no writes: it has read.only=true");
     }
 
     private static Produce.Part copyOf(Produce.Part part) {
@@ -282,10 +296,13 @@ public final class ProduceHandler {
         if (TopicIdCheck.fails(part.topicId(), found.get())) {
             return refused(part, ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH);
         }
+        LogConfig topic = topics.apply(part.partition());
+        if (topic.messages().readOnly()) {
+            return readOnly(part);
+        }
         if (leadsOnLowDisk(found.get())) {
             return refused(part, ErrorCode.DISK_LOW, "the leader's free disk space is below log.dir.min.free.bytes");
         }
-        LogConfig topic = topics.apply(part.partition());
         TimestampRule timestamps = new TimestampRule(topic.messages(), clock);
         // Counted per part, so that a part never gets a permanent error because of the parts before it.
         DecompressionWork work = new DecompressionWork();

@@ -2,8 +2,10 @@ package io.tidemark.replication.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.MessageConfig;
 import io.tidemark.core.config.MessageConfig.TimestampType;
+import io.tidemark.core.config.StoredSettings;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -310,6 +313,19 @@ final class ProduceHandlerTest {
         assertThat(answers.get(0).get(0).message()).contains("539999", "540000", "message.timestamp.before.max.ms");
         assertThat(log0.end().offset()).isZero();
         assertThat(log1.end().offset()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldRefuseEveryBatchOfAReadOnlyTopicForGood() {
+        broker.takes(StoredSettings.log(LogConfig.DEFAULTS, List.of(Map.of("read.only", "true")))
+                .messages());
+        lead(P0, log0, 1, 1);
+
+        produce(Acks.ALL, part(P0, timed(0)));
+
+        assertThat(errors()).containsExactly(ErrorCode.POLICY_VIOLATION);
+        assertThat(answers.get(0).get(0).message()).contains("read.only");
+        assertThat(log0.end().offset()).isZero();
     }
 
     private static ByteBuffer timed(long... timestampsMs) {

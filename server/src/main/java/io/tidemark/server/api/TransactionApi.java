@@ -11,6 +11,7 @@ import io.tidemark.model.TxnDescription;
 import io.tidemark.replication.produce.MarkerHandler;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.ClosedPartitions;
 import io.tidemark.server.txn.TxnFormat;
 import io.tidemark.server.txn.TxnService;
 import io.tidemark.txn.TxnRequest;
@@ -174,7 +175,10 @@ public final class TransactionApi {
         if (request instanceof TxnRequest.Init) {
             return onId.or(() -> TxnFormat.refusal(view.get()));
         } else if (request instanceof TxnRequest.Add add) {
-            return onId.or(() -> refusalToWrite(caller, add.partitions()));
+            return onId.or(() -> refusalToWrite(caller, add.partitions()))
+                    .or(() -> add.partitions().stream()
+                            .flatMap(each -> ClosedPartitions.refusal(view.get(), each).stream())
+                            .findFirst());
         } else if (request instanceof TxnRequest.Verify verify) {
             return onId.or(() -> refusalToWrite(caller, verify.partitions()));
         }

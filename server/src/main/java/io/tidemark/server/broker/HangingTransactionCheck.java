@@ -17,6 +17,7 @@ import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.restore.MissingTopics;
 import io.tidemark.server.txn.Claims;
+import io.tidemark.server.txn.ClosedPartitions;
 import io.tidemark.server.txn.HangingTransactions;
 import io.tidemark.server.txn.HangingTransactions.Candidate;
 import io.tidemark.server.txn.OpenWrite;
@@ -95,6 +96,9 @@ final class HangingTransactionCheck {
                 continue;
             }
             TopicPartition name = replica.partition();
+            if (ClosedPartitions.isMirror(metadata.view(), name)) {
+                continue;
+            }
             StableOffset stable = new StableOffset(name, view.lastStableOffset());
             heldBack.add(stable);
             if (before.contains(stable)) {

@@ -22,6 +22,7 @@ import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metrics.LimitMeters;
 import io.tidemark.server.restore.MissingTopics;
 import io.tidemark.server.txn.Claims;
+import io.tidemark.server.txn.ClosedPartitions;
 import io.tidemark.server.txn.CoordinatorRoute;
 import io.tidemark.server.txn.MarkerRoute;
 import io.tidemark.server.txn.OpenWrite;
@@ -92,7 +93,7 @@ final class Transactions implements TxnService {
                 new Ports(producerIds));
         CoordinatorRoute route = new CoordinatorRoute(brokerId, metadata::view, coordinator, peers.transactions());
         appends = openAppendLoops(environment);
-        produces = new TxnProduces(new Leader(replicas.replication()), route, appends, heapShare);
+        produces = new TxnProduces(new Leader(replicas.replication(), metadata), route, appends, heapShare);
         offsets = new TxnOffsets(brokerId, groups.topic()::find, groups.coordinator(), coordinator, route);
         LimitMeters.register(
                 environment.registry(),
@@ -179,7 +180,11 @@ final class Transactions implements TxnService {
 
     @Override
     public void abortOpenAt(TopicPartition partition, long firstOffset, Consumer<ErrorCode> callback) {
-        markers.abortOpenAt(partition, firstOffset, MarkerRoute.TIMEOUT_MS, callback);
+        if (ClosedPartitions.isMirror(metadata.view(), partition)) {
+            callback.accept(ErrorCode.POLICY_VIOLATION);
+        } else {
+            markers.abortOpenAt(partition, firstOffset, MarkerRoute.TIMEOUT_MS, callback);
+        }
     }
 
     void close() {
@@ -228,7 +233,7 @@ final class Transactions implements TxnService {
         }
     }
 
-    private record Leader(ReplicationAssembly replication) implements TxnProduces.Leader {
+    private record Leader(ReplicationAssembly replication, MetadataCache metadata) implements TxnProduces.Leader {
         @Override
         public Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback) {
             return replication.produces().produce(request, callback);
@@ -243,6 +248,9 @@ final class Transactions implements TxnService {
                             // A slow write holds the log's lock, and a needless number does no harm.
                             && (replication.io().appendsTo(replica.log()).isQueueing(partition)
                                     || !replica.hasOpenTransaction(producer)))
+                    // The leader refuses the part, so the transaction must not add the partition.
+                    .filter(replica ->
+                            ClosedPartitions.refusal(metadata.view(), partition).isEmpty())
                     .isPresent();
         }
 

@@ -70,7 +70,10 @@ public final class MarkerRoute {
         SortedMap<Integer, List<MarkerWrite>> byLeader = new TreeMap<>();
         for (TopicPartition partition : partitions) {
             PartitionState state = cluster.partition(partition).orElse(null);
-            if (state != null) {
+            if (ClosedPartitions.isMirror(cluster, partition)) {
+                // The topic was reversed: the cluster that took over has ended the transaction there.
+                done.add(partition);
+            } else if (state != null) {
                 byLeader.computeIfAbsent(state.leader(), leader -> new ArrayList<>())
                         .add(new MarkerWrite(partition, marker));
             } else if (isGone.test(partition)) {

@@ -21,6 +21,7 @@ import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Principal;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.StorageFormat;
@@ -32,6 +33,7 @@ import io.tidemark.model.TxnState;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.TxnFixtures;
 import io.tidemark.server.txn.TxnService;
 import io.tidemark.txn.TxnCoordinator;
 import io.tidemark.txn.TxnRequest;
@@ -44,6 +46,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,19 @@ final class TransactionApiTest {
         assertThat(error(add(OPEN))).isEqualTo(NONE);
         assertThat(error(done -> api.addGroup(caller, "id", PRODUCER, "g", done)))
                 .isEqualTo(NONE);
+    }
+
+    @Test
+    void shouldLetATransactionWaitForAMirrorAndFailOnAReadOnlyTopic() {
+        allow(WRITE_ID, Access.toTopic(WRITE, "open"));
+
+        view = TxnFixtures.view(OPEN, MirrorState.copying("old", new UUID(1, 1), 0), Map.of());
+        assertThat(error(add(OPEN))).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+        view = TxnFixtures.view(OPEN, MirrorState.NONE, Map.of("read.only", "true"));
+        assertThat(error(add(OPEN))).isEqualTo(ErrorCode.POLICY_VIOLATION);
+
+        assertThat(reached).isEmpty();
+        assertThat(error(END)).isEqualTo(NONE);
     }
 
     @Test

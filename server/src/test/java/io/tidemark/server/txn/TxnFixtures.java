@@ -3,6 +3,7 @@ package io.tidemark.server.txn;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ProducerIdAndEpoch;
@@ -57,6 +58,13 @@ public final class TxnFixtures {
             topics.put(empty.name(), topics.getOrDefault(empty.name(), empty).with(state(partition, leader)));
         });
         return new ClusterView(1, 1, brokers, topics, BrokerPolicy.NONE);
+    }
+
+    /** A cluster with only that partition, led by broker 1. */
+    public static ClusterView view(TopicPartition partition, MirrorState mirror, Map<String, String> configs) {
+        TopicState topic = new TopicState(partition.topic(), TOPIC_ID, new TreeMap<>(configs), new TreeMap<>())
+                .with(state(partition, 1).withMirror(mirror));
+        return new ClusterView(1, 1, new TreeMap<>(), new TreeMap<>(Map.of(topic.name(), topic)), BrokerPolicy.NONE);
     }
 
     public static SortedSet<TopicPartition> sorted(TopicPartition... partitions) {

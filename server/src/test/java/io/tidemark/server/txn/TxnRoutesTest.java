@@ -9,6 +9,7 @@ import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.Response;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicNames;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +45,7 @@ final class TxnRoutesTest {
     private static final GroupEvent.CommitOffsets COMMIT =
             new GroupEvent.CommitOffsets(1, "g", GroupEvent.Identity.NONE, -1, new TreeMap<>());
 
-    private final ClusterView view = TxnFixtures.view(
+    private ClusterView view = TxnFixtures.view(
             Map.of(GROUP, 1, at(0), 1, at(1), 2, at(2), 2, at(3), 3, at(4), PartitionState.NO_LEADER, at(5), 8));
     private final List<String> calls = new ArrayList<>();
     private final Queue<Runnable> remoteMarkers = new ArrayDeque<>();
@@ -77,6 +79,19 @@ final class TxnRoutesTest {
         assertThat(outcomes).isEmpty();
         remoteMarkers.remove().run();
         assertThat(outcomes).containsExactly(sorted(GROUP, deleted, at(0), at(1), at(3)));
+    }
+
+    @Test
+    void shouldWriteAMarkerToAReadOnlyTopicAndNeedNoneInAMirror() {
+        view = TxnFixtures.view(at(0), MirrorState.copying("old", new UUID(1, 1), 0), Map.of());
+        markers.send(MARKER, sorted(at(0)), outcomes::add);
+        assertThat(calls).isEmpty();
+
+        view = TxnFixtures.view(at(0), MirrorState.NONE, Map.of("read.only", "true"));
+        markers.send(MARKER, sorted(at(0)), outcomes::add);
+
+        assertThat(calls).containsExactly("log t-0");
+        assertThat(outcomes).containsExactly(sorted(at(0)), sorted(at(0)));
     }
 
     @Test

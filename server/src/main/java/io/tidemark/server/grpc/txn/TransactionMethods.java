@@ -218,6 +218,7 @@ public final class TransactionMethods implements UnaryService.Methods {
             case NONE -> "";
             case AUTHORIZATION_FAILED -> denial.orElse("the ACLs did not allow the call");
             case INVALID_TXN_STATE -> "no open transaction begins at that offset of " + partition;
+            case POLICY_VIOLATION -> partition + " is a mirror: its transactions end at the source, or by a failover";
             case NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION -> "this broker does not lead " + partition;
             default -> error + " for " + partition;
         };

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** DescribeConfigs, from this broker's view. */
@@ -54,7 +55,10 @@ final class ConfigDescriptions {
             case ConfigResource.LOGGER_TYPE -> new LoggerConfigs(brokerId).describe(name, job);
             default -> describe(ConfigResource.of(mentions.get(0).resourceType(), name, brokerId), request, job);
         };
-        return all.stream()
+        List<ConfigResult> added = mentions.get(0).resourceType() == ConfigResource.TOPIC_TYPE
+                ? CutoverConfigs.of(job.topic(name), all, keys, request)
+                : List.of();
+        return Stream.concat(all.stream(), added.stream())
                 .filter(each -> wantsAll || keys.contains(each.name()))
                 .toList();
     }

@@ -11,9 +11,11 @@ import io.tidemark.kafka.wire.messages.DescribeConfigsMessages.Resource;
 import io.tidemark.kafka.wire.messages.DescribeConfigsMessages.ResourceResult;
 import io.tidemark.kafka.wire.messages.DescribeConfigsMessages.Synonym;
 import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.MirrorState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,31 @@ final class ConfigDescriptionsTest {
                         new Synonym("log.retention.ms", "2000", 3),
                         new Synonym("log.retention.ms", "1000", 4),
                         new Synonym("log.retention.ms", "604800000", 5));
+    }
+
+    @Test
+    void shouldShowTheDefaultOfReadOnlyToWhoNamesItAndTheSwitchToAll() {
+        assertThat(describe(new Resource(2, "t", null)).get(0).configs())
+                .noneMatch(
+                        each -> each.name().equals("read.only") || each.name().startsWith("mirror."));
+        rig.topic("fenced", 1, Map.of("read.only", "true"));
+        assertThat(describe(
+                        new Resource(2, "t", List.of("read.only")), new Resource(2, "fenced", List.of("read.only"))))
+                .flatExtracting(ResourceResult::configs)
+                .extracting(ConfigResult::value, ConfigResult::configSource)
+                .containsExactly(tuple("false", 5), tuple("true", 1));
+
+        MirrorState promoted = new MirrorState(MirrorState.Mode.PROMOTED, "old", new UUID(0, 10), 0, -1, 77, 0, -1, "");
+        rig.topics.computeIfPresent(
+                "t",
+                (name, topic) ->
+                        topic.with(topic.partitions().values().iterator().next().withMirror(promoted)));
+
+        assertThat(describe(new Resource(2, "t", null)).get(0).configs())
+                .extracting(ConfigResult::name, ConfigResult::value, ConfigResult::readOnly, ConfigResult::configSource)
+                .contains(
+                        tuple("mirror.first.own.epoch", "77", true, 5),
+                        tuple("mirror.source.topic.id", "00000000-0000-0000-0000-00000000000a", true, 5));
     }
 
     @Test
