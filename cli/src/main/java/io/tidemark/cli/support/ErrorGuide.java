@@ -66,8 +66,8 @@ public final class ErrorGuide {
                     "Use at most 249 letters, digits, dots, underscores and hyphens. Only brokers write to __consumer_offsets and __transaction_state."),
             entry(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
-                    "fewer replicas are in sync than min.insync.replicas, so the acks=all write was rejected",
-                    "Restore the missing brokers; tidemark broker list and tidemark topic describe show which."),
+                    "fewer replicas are in sync than min.insync.replicas, so the acks=all write was rejected; or the topic is a mirror",
+                    "Restore the missing brokers; tidemark broker list and tidemark topic describe show which. A mirror takes writes once it is promoted."),
             entry(
                     ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
                     "the ISR shrank after the record was appended and before it was acknowledged",
