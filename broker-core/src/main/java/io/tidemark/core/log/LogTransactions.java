@@ -72,6 +72,11 @@ public interface LogTransactions {
      */
     Object segmentsVersion();
 
+    /** How many transactions have no marker. */
+    default int openCount() {
+        return 0;
+    }
+
     /** All producers that the log knows. */
     List<ActiveProducer> producers();
 

@@ -127,6 +127,11 @@ final class SegmentedTransactions implements LogTransactions {
     }
 
     @Override
+    public int openCount() {
+        return locked(() -> state.producers.unstable().openCount());
+    }
+
+    @Override
     public List<ActiveProducer> producers() {
         return locked(() ->
                 state.producers.all().stream().map(ProducerState::describe).toList());
