@@ -38,7 +38,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Test
     void shouldDecideWithoutDoing() {
         checkDeciders(resideInAPackage("io.tidemark.mirror.copy..")
-                .and(named("BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy")));
+                .and(named("BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy", "SourceStart")));
         checkDeciders(resideInAPackage("io.tidemark.mirror.cutover..").and(named("Proof", "Reversal")));
         checkDeciders(named("CopyPlan", "GroupWatch", "PendingMove"));
         checkDeciders(named("AclPlan", "TopicPlan", "TopicSurvey", "WantedAcls", "WantedSettings"));

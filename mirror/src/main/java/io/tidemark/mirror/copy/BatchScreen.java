@@ -59,8 +59,14 @@ final class BatchScreen {
      * @param lastEpoch of the log's last batch, or -1
      * @param lastEpochEnd where the source has said that it ends
      * @param sourceEpoch in which the source's leader was asked
+     * @param highWatermark the source's, by the same response
      */
-    record Ends(long offset, int lastEpoch, long lastEpochEnd, int sourceEpoch) {}
+    record Ends(long offset, int lastEpoch, long lastEpochEnd, int sourceEpoch, long highWatermark) {
+        /** Whether the source's log can have no later epoch at that offset. */
+        boolean vouchFor(int epoch, long at) {
+            return epoch == sourceEpoch || (epoch == lastEpoch && at < lastEpochEnd);
+        }
+    }
 
     /**
      * @param batches to append; may be empty
@@ -132,8 +138,9 @@ final class BatchScreen {
         }
         boolean isUsual = batch.baseOffset() == end
                 && batch.partitionLeaderEpoch() == epoch
-                && (epoch > facts.ends().lastEpoch() || end < facts.ends().lastEpochEnd());
-        if (!isUsual && (!unconfirmed.isEmpty() || !facts.seen().contains(Fingerprint.of(batch)))) {
+                && facts.ends().vouchFor(epoch, end);
+        boolean isPossible = batch.baseOffset() <= Math.max(end, facts.ends().highWatermark());
+        if (!isUsual && (!isPossible || !unconfirmed.isEmpty() || !facts.seen().contains(Fingerprint.of(batch)))) {
             unconfirmed.add(Fingerprint.of(batch));
         }
         if (unconfirmed.isEmpty() && isCopyable(batch, at)) {

@@ -1,11 +1,13 @@
 package io.tidemark.mirror.copy;
 
+import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.record.Placeholder;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Offsets that the source has compacted away, between batches of different epochs. It finds where each epoch begins, from the last to the
@@ -26,6 +28,7 @@ final class Gap {
 
     private long to;
     private int epoch;
+    private @Nullable EpochEnd heard;
 
     /** @param epochBefore -1 if the log has none */
     Gap(long from, int epochBefore, RecordBatch next) {
@@ -46,8 +49,14 @@ final class Gap {
         return epoch - 1;
     }
 
-    /** A source that does not know leaves the rest to the epoch before the gap. */
+    /** A response counts when it is repeated. A source that does not know leaves the rest to the epoch before the gap. */
     void onEpochEnd(int endedEpoch, long endOffset) {
+        EpochEnd response = new EpochEnd(endedEpoch, endOffset);
+        if (!response.equals(heard)) {
+            heard = response;
+            return;
+        }
+        heard = null;
         if (endedEpoch < 0 || endedEpoch >= epoch || endOffset < 0 || found.size() >= MAX_EPOCHS) {
             epoch = epochBefore;
         } else {

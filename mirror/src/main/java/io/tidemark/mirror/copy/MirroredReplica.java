@@ -65,6 +65,7 @@ final class MirroredReplica {
                 name(),
                 leaderEpoch,
                 first.sourceTopicId(),
+                partition.tier().logStartOffset(),
                 environment.settings().times(),
                 sinceNs);
         this.status = describe(Optional.empty(), sinceNs);
@@ -153,7 +154,8 @@ final class MirroredReplica {
         }
         LeaderAppend outcome = partition.mirrorEvents().append(leaderEpoch, batches);
         if (outcome instanceof LeaderAppend.Appended appended) {
-            copy.onProgress();
+            copy.onAppended(
+                    appended.end().lastEpoch(), partition.log().transactions().openCount());
             environment.replicas().signals().appended(name());
             environment.replicas().signals().advanced(name(), appended.advance());
         } else if (outcome instanceof LeaderAppend.Refused refused && leads()) {

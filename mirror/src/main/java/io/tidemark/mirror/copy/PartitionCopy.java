@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Every error leads back to LOCATE. Nothing is deleted, and no mirror stopped, for what only one response has said.
  */
 final class PartitionCopy {
+    /** A log cannot evict them, and takes all that it copies. Twice what it lets its own producers open. */
+    static final int MAX_OPEN_TRANSACTIONS = 10_000;
+
     /** Leaves room for the epochs of a cluster's life. */
     private static final int HIGHEST_SOURCE_EPOCH = 2_000_000_000;
 
@@ -48,6 +51,7 @@ final class PartitionCopy {
     private final UUID topicId;
     private final MirrorSettings.Times times;
     private final Lag lag = new Lag();
+    private final SourceStart start;
     private Step step = Step.LOCATE;
     private Leader leader = new Leader(-1, -1);
     private boolean hasId;
@@ -57,9 +61,8 @@ final class PartitionCopy {
     private String reason = "the source has not responded yet";
     private @Nullable Suspicion suspicion;
     private MirrorReport.@Nullable Request report;
-    private long lastEpochEnd;
-    private long claimedStart = -1;
-    private long sourceStart;
+    private int checkedEpoch;
+    private long checkedEpochEnd;
     private boolean rereadsLast;
     private Set<Fingerprint> unconfirmed = Collections.emptySet();
     private @Nullable Gap gap;
@@ -82,11 +85,18 @@ final class PartitionCopy {
 
     private record Suspicion(Step step, String reason, long sinceNs, int sightings) {}
 
-    PartitionCopy(TopicPartition partition, int leaderEpoch, UUID topicId, MirrorSettings.Times times, long nowNs) {
+    PartitionCopy(
+            TopicPartition partition,
+            int leaderEpoch,
+            UUID topicId,
+            long logStartOffset,
+            MirrorSettings.Times times,
+            long nowNs) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.topicId = topicId;
         this.times = times;
+        this.start = new SourceStart(logStartOffset);
         this.dueNs = nowNs;
     }
 
@@ -124,7 +134,7 @@ final class PartitionCopy {
 
     /** The source has deleted the records below it. */
     long sourceStart() {
-        return sourceStart;
+        return start.confirmed();
     }
 
     Optional<MirrorReport.Request> report() {
@@ -208,7 +218,8 @@ final class PartitionCopy {
             suspect("the source was truncated: it has no batch of leader epoch " + local.lastEpoch(), nowNs);
         } else {
             boolean hasEnded = isKnown && local.lastEpoch() >= 0 && local.lastEpoch() < leader.epoch();
-            lastEpochEnd = hasEnded ? found.offset() : Long.MAX_VALUE;
+            checkedEpoch = local.lastEpoch();
+            checkedEpochEnd = hasEnded ? found.offset() : Long.MAX_VALUE;
             rereadsLast = true;
             pass(Step.CHECK_START);
         }
@@ -219,15 +230,14 @@ final class PartitionCopy {
             onError(found.error() == KafkaError.NONE ? KafkaError.OFFSET_NOT_AVAILABLE : found.error(), nowNs);
             return;
         }
-        long agreed = Math.min(found.offset(), claimedStart);
-        claimedStart = found.offset();
-        if (agreed > local.endOffset()) {
-            ask(new MirrorReport.StartAt(agreed, local.lastEpoch() < 0 ? 0 : agreed - local.endOffset()));
+        start.onClaim(found.offset());
+        long skipped = start.confirmed() - local.endOffset();
+        if (skipped > 0) {
+            ask(new MirrorReport.StartAt(start.confirmed(), local.lastEpoch() < 0 ? 0 : skipped));
         } else if (found.offset() > local.endOffset()) {
             // By way of the metadata, since this was asked by name, and may be of a topic that was created anew.
             retry("the source's log starts at offset " + found.offset() + ", above this mirror's end", nowNs);
-        } else {
-            sourceStart = Math.max(sourceStart, agreed);
+        } else if (!start.isClaimed()) {
             rereadsLast &= local.endOffset() > Math.max(found.offset(), local.startOffset());
             fetchedNs = nowNs;
             step = Step.FETCH;
@@ -282,7 +292,12 @@ final class PartitionCopy {
         BatchScreen.Screened screened = BatchScreen.screen(
                 result.records(),
                 new BatchScreen.Facts(
-                        new BatchScreen.Ends(local.endOffset(), local.lastEpoch(), lastEpochEnd, leader.epoch()),
+                        new BatchScreen.Ends(
+                                local.endOffset(),
+                                local.lastEpoch(),
+                                local.lastEpoch() == checkedEpoch ? checkedEpochEnd : 0,
+                                leader.epoch(),
+                                result.highWatermark()),
                         local.startOffset() == local.endOffset(),
                         rereadsLast,
                         last,
@@ -302,16 +317,16 @@ final class PartitionCopy {
         gap = screened.gap();
         boolean takes = screened.batches().hasRemaining() || gap != null;
         rereadsLast &= !takes && !(hasWholeBatch(result.records()) && unconfirmed.isEmpty());
-        if (takes) {
-            // The first of them was either below it, or is confirmed.
-            lastEpochEnd = local.endOffset() >= lastEpochEnd ? Long.MAX_VALUE : lastEpochEnd;
-        } else if (!result.hasRecords() || result.highWatermark() <= local.endOffset()) {
+        if (takes && local.endOffset() >= checkedEpochEnd) {
+            // A source that is a mirror itself goes on in an epoch before its leader's.
+            checkedEpochEnd = Long.MAX_VALUE;
+        } else if (!takes && (!result.hasRecords() || result.highWatermark() <= local.endOffset())) {
             onProgress();
         }
         if (gap != null) {
             step = Step.FILL_GAP;
-        } else if (result.logStartOffset() > sourceStart) {
-            claimedStart = result.logStartOffset();
+        } else if (result.logStartOffset() > start.confirmed()) {
+            start.onClaim(result.logStartOffset());
             step = Step.CHECK_START;
         }
     }
@@ -330,8 +345,20 @@ final class PartitionCopy {
         }
     }
 
-    /** The log has taken what was screened. */
-    void onProgress() {
+    /** The log has taken what was screened, and now has so many transactions without a marker. */
+    void onAppended(int lastEpoch, int openTransactions) {
+        onProgress();
+        if (lastEpoch != checkedEpoch && lastEpoch != leader.epoch() && gap == null) {
+            // To learn where that epoch ends.
+            step = Step.CHECK_EPOCH;
+        }
+        if (openTransactions > MAX_OPEN_TRANSACTIONS) {
+            reason = "the source has over " + MAX_OPEN_TRANSACTIONS + " open transactions in this partition";
+            ask(new MirrorReport.Stop(reason));
+        }
+    }
+
+    private void onProgress() {
         suspicion = null;
         pauseNs = 0;
         reason = "";

@@ -214,7 +214,17 @@ final class CopyTest {
         source.startOffset = 20;
         rig.settle();
         assertThat(rig.reports).containsExactly(new MirrorReport.StartAt(20, 8));
-        assertThat(rig.leader.log().startOffset()).isEqualTo(9);
+        assertThat(rig.leader.log().end().offset()).isEqualTo(12);
+    }
+
+    @Test
+    void shouldStopBeforeOpenTransactionsFillTheHeap() {
+        source.batchesPerFetch = 4_000;
+        IntStream.range(0, 20_000).forEach(offset -> source.add(Batches.inTransaction(offset, 0, offset)));
+        rig.copy();
+
+        assertThat(rig.stop()).contains("open transactions");
+        assertThat(rig.leader.log().end().offset()).isEqualTo(12_000);
     }
 
     @Test

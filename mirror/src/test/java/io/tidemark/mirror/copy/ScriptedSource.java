@@ -31,7 +31,6 @@ final class ScriptedSource implements Sources {
     static final UUID TOPIC_ID = new UUID(7, 7);
 
     private static final Duration LATENCY = Duration.ofMillis(1);
-    private static final int BATCHES_PER_FETCH = 4;
 
     final List<ByteBuffer> batches = new ArrayList<>();
 
@@ -44,7 +43,7 @@ final class ScriptedSource implements Sources {
     boolean isDown;
     long startOffset;
     long endOffset;
-    int fetches;
+    int batchesPerFetch = 4;
 
     /** What a response suffers on its way. */
     Damage damage = new Damage() {};
@@ -97,7 +96,9 @@ final class ScriptedSource implements Sources {
             @Override
             @SuppressWarnings("unchecked")
             public <Q, R> CompletableFuture<R> call(Api<Q, R> api, int version, Q request, Duration timeout) {
-                Duration wait = request instanceof FetchMessages.Request fetch && offsetOf(fetch) == endOffset
+                Duration wait = request instanceof FetchMessages.Request fetch
+                                && fetch.sessionEpoch() == 0
+                                && offsetOf(fetch) == endOffset
                         ? Duration.ofMillis(fetch.maxWaitMs())
                         : LATENCY;
                 return later(loop, wait, () -> damage.of(api, version, (R) respond(request)))
@@ -171,7 +172,9 @@ final class ScriptedSource implements Sources {
     }
 
     private FetchMessages.Response fetch(FetchMessages.Request request) {
-        fetches++;
+        if (request.sessionEpoch() > 0) {
+            return new FetchMessages.Response(KafkaError.FETCH_SESSION_ID_NOT_FOUND, 0, List.of(), List.of());
+        }
         long offset = offsetOf(request);
         UUID askedId = request.topics().get(0).topicId();
         KafkaError error = fence(request.topics().get(0).partitions().get(0).currentLeaderEpoch());
@@ -182,7 +185,7 @@ final class ScriptedSource implements Sources {
         }
         ByteBuffer records = Batches.join(batches.stream()
                 .filter(batch -> RecordBatch.at(batch, 0).lastOffset() >= offset)
-                .limit(error == KafkaError.NONE ? BATCHES_PER_FETCH : 0)
+                .limit(error == KafkaError.NONE ? batchesPerFetch : 0)
                 .toList());
         FetchMessages.PartitionResult result = new FetchMessages.PartitionResult(
                 0, error, endOffset, endOffset, startOffset, null, null, null, -1, records);
