@@ -331,6 +331,19 @@ final class NettySourcesIT {
         assertFails(connecting, Kind.DENIED, cause);
     }
 
+    @Test
+    void shouldSayThatQuotesArePartOfAPasswordThatIsRefused() throws Exception {
+        var connecting = connect(LOGIN.replace("hunter2", "\"hunter2\"") + "PLAIN");
+        Peer peer = accept();
+        peer.negotiate();
+        acceptMechanism(peer);
+        peer.respond(
+                SaslAuthenticateMessages.API,
+                new SaslAuthenticateMessages.Response(KafkaError.SASL_AUTHENTICATION_FAILED, null, new byte[0], 0));
+
+        assertFails(connecting, Kind.DENIED, "line 4: the value of \"sasl.password\" includes its quotes");
+    }
+
     private static void acceptMechanism(Peer peer) throws IOException {
         peer.respond(SaslHandshakeMessages.API, new SaslHandshakeMessages.Response(KafkaError.NONE, List.of()));
     }

@@ -25,7 +25,7 @@ final class SourceSettingsTest {
                 bootstrap.servers = "SASL_SSL://a.example:9092, [::1]:9093,"  # production
                 security.protocol=sasl_plaintext
                 sasl.mechanism=SCRAM-SHA-512
-                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \\
+                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule\u00a0required\u00a0\\
                     username="app" \\
                     password="a; #b";
                 ssl.truststore.location=/unused

@@ -8,9 +8,11 @@ import java.util.regex.Pattern;
 
 /** The value of Kafka's {@code sasl.jaas.config}: one login module and its options, which hold secrets and are not printed. */
 public record JaasEntry(String module, Map<String, String> options) {
-    private static final Pattern ENTRY = Pattern.compile("(?s)([\\w.$]++)\\s++\\w++(.*?)\\s*+;?");
+    /** An entry that was copied from a web page has no-break spaces, so white space is Unicode's. */
+    private static final Pattern ENTRY = Pattern.compile("(?sU)([\\w.$]++)\\s++\\w++(.*?)\\s*+;?");
+
     private static final Pattern OPTION =
-            Pattern.compile("\\s*+([\\w.]++)\\s*+=\\s*+(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|'([^']*+)'|([^\\s\"';]++))");
+            Pattern.compile("(?U)\\s*+([\\w.]++)\\s*+=\\s*+(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|'([^']*+)'|([^\\s\"';]++))");
 
     /** Empty if the text has another form. */
     public static Optional<JaasEntry> parse(String text) {
