@@ -58,18 +58,30 @@ final class GroupDescribe extends GroupSubcommand {
                                 group.epoch())
                         .with("members", group.members().size()));
         section(out, members(group), group.members());
-        section(
-                out,
-                Listing.<GroupOffset>of(GroupDescribe::json, each -> PartitionName.of(each.partition()))
-                        .text("PARTITION", each -> PartitionName.of(each.partition()))
-                        .number("OFFSET", GroupOffset::offset)
-                        .text(
-                                "COMMITTED AT",
-                                each -> Instant.ofEpochMilli(each.commitTimeMs())
-                                        .truncatedTo(ChronoUnit.SECONDS)
-                                        .toString())
-                        .text("METADATA", each -> GroupFormat.text(each.metadata())),
-                offsets);
+        section(out, offsets(offsets), offsets);
+        offsets.stream()
+                .map(GroupOffset::link)
+                .filter(link -> !link.isEmpty())
+                .distinct()
+                .forEach(link -> out.remark("Link " + link
+                        + " copies offsets from its source until the group moves: when a consumer joins here, or by"
+                        + " tidemark mirror move-group."));
+    }
+
+    private static Listing<GroupOffset> offsets(Collection<GroupOffset> offsets) {
+        Listing<GroupOffset> listing = Listing.<GroupOffset>of(
+                        GroupDescribe::json, each -> PartitionName.of(each.partition()))
+                .text("PARTITION", each -> PartitionName.of(each.partition()))
+                .number("OFFSET", GroupOffset::offset)
+                .text(
+                        "COMMITTED AT",
+                        each -> Instant.ofEpochMilli(each.commitTimeMs())
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString())
+                .text("METADATA", each -> GroupFormat.text(each.metadata()));
+        return offsets.stream().allMatch(each -> each.link().isEmpty())
+                ? listing
+                : listing.text("COPIED BY", each -> GroupFormat.text(each.link()));
     }
 
     private static <T> void section(Output out, Listing<T> listing, Collection<T> items) {
@@ -115,6 +127,9 @@ final class GroupDescribe extends GroupSubcommand {
     private static JsonObject json(GroupOffset offset) {
         JsonObject json = GroupFormat.json(offset);
         json.addProperty("commitTimeMs", offset.commitTimeMs());
+        if (!offset.link().isEmpty()) {
+            json.addProperty("copiedBy", offset.link());
+        }
         return json;
     }
 }

@@ -56,7 +56,12 @@ abstract class GroupSubcommand implements Callable<Integer> {
                 .forEach((partition, each) -> offsets.put(
                         partition,
                         new GroupOffset(
-                                partition, each.topicId(), each.offset(), each.metadata(), each.commitTimeMs())));
+                                partition,
+                                each.topicId(),
+                                each.offset(),
+                                each.metadata(),
+                                each.commitTimeMs(),
+                                each.link())));
         return offsets;
     }
 

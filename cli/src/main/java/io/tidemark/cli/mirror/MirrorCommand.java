@@ -13,5 +13,6 @@ import picocli.CommandLine.Command;
         footer = {"  tidemark mirror status", "  tidemark mirror status old --wait 1h"},
         subcommands = {
             MirrorStatusCommand.class,
+            MirrorMoveGroup.class,
         })
 public final class MirrorCommand {}

@@ -59,6 +59,19 @@ final class GroupOutputTest {
     }
 
     @Test
+    void shouldShowWhichOffsetsAreCopied() {
+        List<GroupOffset> own = List.of(new GroupOffset(FIRST, "", 1, "", 0));
+        List<GroupOffset> copied = List.of(new GroupOffset(FIRST, "", 1, "", 0, "old"));
+
+        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, group("g"), own)))
+                .doesNotContain("copies");
+        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, group("g"), copied)))
+                .contains(" old\n", "Link old copies offsets");
+        assertThat(printed(Output.Format.json, out -> GroupDescribe.print(out, group("g"), copied)))
+                .contains("\"copiedBy\":\"old\"");
+    }
+
+    @Test
     void shouldKeepIdsExactInJson() {
         String json = printed(Output.Format.json, out -> GroupDescribe.print(out, group(ODD), List.of()));
 

@@ -54,6 +54,7 @@ final class ProfileTest {
             "group delete",
             "group import",
             "group seek",
+            "mirror move-group",
             "partition elect",
             "partition transfer-leader",
             "perf produce",

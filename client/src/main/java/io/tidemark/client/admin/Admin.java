@@ -125,7 +125,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the operations that inspect links and their sources, which are usable until this client is closed. */
     public MirrorAdmin mirrors() {
-        return new MirrorAdmin(calls);
+        return new MirrorAdmin(calls, groups.calls());
     }
 
     /** Returns the cluster's metadata, with all topics. */

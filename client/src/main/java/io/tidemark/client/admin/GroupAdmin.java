@@ -98,6 +98,10 @@ public final class GroupAdmin {
         return calls.call(group, GroupAdminMapper.delete(group).withEffect(effect));
     }
 
+    CoordinatorCalls calls() {
+        return calls;
+    }
+
     /** On the loop. */
     void close() {
         calls.close();

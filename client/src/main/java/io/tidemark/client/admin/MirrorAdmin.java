@@ -1,10 +1,17 @@
 package io.tidemark.client.admin;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.net.Reply;
+import io.tidemark.client.net.Wire;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.mirror.BrokerMirrors;
 import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.model.mirror.MoveOutcome;
 import io.tidemark.model.mirror.SourceTopics;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,9 +20,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class MirrorAdmin {
     private final AdminCalls calls;
+    private final CoordinatorCalls coordinators;
 
-    MirrorAdmin(AdminCalls calls) {
+    MirrorAdmin(AdminCalls calls, CoordinatorCalls coordinators) {
         this.calls = calls;
+        this.coordinators = coordinators;
     }
 
     /**
@@ -25,6 +34,34 @@ public final class MirrorAdmin {
      */
     public CompletableFuture<BrokerMirrors> describe(String link) {
         return calls.ask(MirrorAdminMapper.describe(link));
+    }
+
+    /**
+     * Copies a group's offsets a last time, and makes them its own. A group whose consumers join here moves without this.
+     *
+     * @param isForced to move whatever the source says, with the offsets that can be had
+     */
+    public CompletableFuture<MoveOutcome> moveGroup(String link, String group, boolean isForced, Wire.Effect effect) {
+        return coordinators.call(group, MirrorGroupMapper.move(link, group, isForced, effect != Wire.Effect.APPLIED));
+    }
+
+    /**
+     * For topics that were reversed: deletes their offsets in all groups, also in those that once moved here, so that the link copies them.
+     * Returns the groups that keep theirs, because their members read the topics. May be repeated.
+     */
+    public CompletableFuture<List<String>> forgetOffsets(String link, Collection<String> topics) {
+        return coordinators
+                .list(TopicNames.OFFSETS, MirrorGroupMapper.forget(link, topics), group -> group)
+                .thenApply(list -> {
+                    if (!list.problems().isEmpty()) {
+                        throw new Reply.Failure<>(
+                                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                        "some groups may still have offsets: " + String.join("; ", list.problems()),
+                                        false)
+                                .exception();
+                    }
+                    return list.items();
+                });
     }
 
     /** Returns only what that broker alone knows: no links, and no partitions' states. Not retried. */

@@ -123,7 +123,8 @@ public final class GroupMapper {
                                 each.getOffset(),
                                 each.hasLeaderEpoch() ? each.getLeaderEpoch() : -1,
                                 each.getMetadata(),
-                                each.getCommitTimeMs()));
+                                each.getCommitTimeMs(),
+                                each.getLink()));
             }
             return offsets;
         });

@@ -246,10 +246,14 @@ public final class ShardLoop implements GroupCoordinator {
                 parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
     }
 
-    /** Runs a {@link GroupEvent.ForgetOffsets} in one partition of the offsets topic. */
-    public void forget(int partition, String link, SortedSet<String> topics, Consumer<Response> callback) {
-        long token = newToken();
-        shards.submit(partition, token, new GroupEvent.ForgetOffsets(token, link, topics), callback);
+    /** Runs a {@link GroupEvent.ForgetOffsets} in each partition of the offsets topic that this broker leads. */
+    public void forget(String link, SortedSet<String> topics, Consumer<Response> callback) {
+        shards.gather(
+                token -> new GroupEvent.ForgetOffsets(token, link, topics),
+                Response.Forgotten.class,
+                parts -> new Response.Forgotten(new TreeSet<>(
+                        parts.flatMap(part -> part.reading().stream()).toList())),
+                callback);
     }
 
     /** For the simulator, which has one thread: what a loaded shard stores, unless it waits for a write. */

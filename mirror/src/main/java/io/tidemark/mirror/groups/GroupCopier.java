@@ -2,6 +2,7 @@ package io.tidemark.mirror.groups;
 
 import io.tidemark.model.internal.GroupCopy.Waiting;
 import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.model.mirror.MoveOutcome;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.EventLoops;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.model.mirror.MoveOutcome;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.text.internal.Escapes;
 import java.util.List;
@@ -123,7 +124,7 @@ final class GroupLink {
             return move(group, plan, GroupCopy.Intent.MOVE).thenApply(result -> {
                 Optional<String> problem = Pulls.problemOf(plan.get(), result);
                 if (result instanceof GroupCopy.Stored || result instanceof GroupCopy.HasMoved) {
-                    return Optional.of(MoveOutcome.moved(plan, problem));
+                    return Optional.of(moved(plan, problem));
                 }
                 move.onFailure(problem.orElseThrow(), nowNs());
                 return Optional.empty();
@@ -144,6 +145,11 @@ final class GroupLink {
             }
             return result;
         });
+    }
+
+    static MoveOutcome moved(Optional<CopyPlan> plan, Optional<String> warning) {
+        return new MoveOutcome(
+                MoveOutcome.Kind.MOVED, plan.map(each -> each.offsets().size()).orElse(0), warning.orElse(""));
     }
 
     /** @param plan empty for no offsets */

@@ -2,6 +2,7 @@ package io.tidemark.mirror.groups;
 
 import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.internal.GroupCopy.Intent;
+import io.tidemark.model.mirror.MoveOutcome;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,7 +56,7 @@ final class OrderedMove {
         } else if (obstacle.isEmpty() && plan.orElseThrow().offsets().isEmpty()) {
             giveUp(plan, "it has no offsets of the link's topics at the source");
         } else if (order.isDryRun()) {
-            end(MoveOutcome.moved(plan, Pulls.problemOf(plan.orElseThrow(), new GroupCopy.Stored(0, 0))));
+            end(GroupLink.moved(plan, Pulls.problemOf(plan.orElseThrow(), new GroupCopy.Stored(0, 0))));
         } else if (order.isForced()) {
             force(plan, Optional.empty());
         } else {
@@ -92,7 +93,7 @@ final class OrderedMove {
         if (!order.isForced()) {
             end(MoveOutcome.refused(reason));
         } else if (order.isDryRun()) {
-            end(MoveOutcome.moved(plan, Optional.of(reason)));
+            end(GroupLink.moved(plan, Optional.of(reason)));
         } else {
             force(plan, Optional.of(reason));
         }
@@ -105,7 +106,7 @@ final class OrderedMove {
                 result -> callback.accept(
                         result instanceof GroupCopy.Failed failed
                                 ? MoveOutcome.refused(failed.reason())
-                                : MoveOutcome.moved(
+                                : GroupLink.moved(
                                         plan, warning.or(() -> plan.flatMap(each -> Pulls.problemOf(each, result))))),
                 failure -> callback.accept(MoveOutcome.refused(failure.getMessage())));
     }

@@ -20,6 +20,7 @@ import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.internal.GroupCopy.Intent;
 import io.tidemark.model.internal.GroupCopy.Position;
 import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.model.mirror.MoveOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

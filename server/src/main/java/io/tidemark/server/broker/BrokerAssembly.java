@@ -4,6 +4,7 @@ import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.Response;
 import io.tidemark.mirror.groups.GroupCopier;
 import io.tidemark.mirror.sync.MirrorSync;
 import io.tidemark.model.BrokerCapacity;
@@ -22,6 +23,8 @@ import io.tidemark.server.settings.GroupOverrides;
 import io.tidemark.server.txn.TxnService;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /**
  * The components of one broker, started in the order of this file and stopped in reverse: it listens before it registers, and hands
@@ -260,6 +263,11 @@ public final class BrokerAssembly {
 
     public GroupCoordinator groups() {
         return groups.coordinator();
+    }
+
+    /** As {@link io.tidemark.groups.shell.ShardLoop#forget}. */
+    public void forgetOffsets(String link, SortedSet<String> topics, Consumer<Response> callback) {
+        groups.coordinator().forget(link, topics, callback);
     }
 
     public GroupOverrides groupOverrides() {

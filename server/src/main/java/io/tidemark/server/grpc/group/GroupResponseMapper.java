@@ -108,7 +108,8 @@ public final class GroupResponseMapper {
                     .setTopicId(offset.topicId().toString())
                     .setOffset(offset.offset())
                     .setMetadata(offset.metadata())
-                    .setCommitTimeMs(offset.commitTimeMs());
+                    .setCommitTimeMs(offset.commitTimeMs())
+                    .setLink(offset.link());
             if (offset.leaderEpoch() >= 0) {
                 each.setLeaderEpoch(offset.leaderEpoch());
             }
