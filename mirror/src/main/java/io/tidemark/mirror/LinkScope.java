@@ -1,5 +1,6 @@
 package io.tidemark.mirror;
 
+import java.util.Optional;
 import com.google.re2j.Pattern;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.mirror.MirrorLink;
@@ -38,6 +39,15 @@ public final class LinkScope {
     /** @throws IllegalArgumentException for a pattern that is invalid or too complex; the message names it */
     public static LinkScope of(MirrorLink.Scope scope) {
         return new LinkScope(scope);
+    }
+
+    /** Empty for stored patterns that this release cannot compile. Such a link counts as paused. */
+    public static Optional<LinkScope> ifValid(MirrorLink.Scope scope) {
+        try {
+            return Optional.of(of(scope));
+        } catch (IllegalArgumentException reportedBySync) {
+            return Optional.empty();
+        }
     }
 
     /** Whether no link copies a topic of that name, whatever its patterns. */

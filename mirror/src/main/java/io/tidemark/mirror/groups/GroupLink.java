@@ -33,19 +33,19 @@ final class GroupLink {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLink.class);
 
     final MirrorLink link;
-    final LinkScope scope;
     final EventLoop loop;
     final SourceCluster source;
     final SourceGroups groups;
     final GroupWatch watch;
     private final GroupEnvironment environment;
+    private final Optional<LinkScope> scope;
     private boolean isClosed;
 
     GroupLink(GroupEnvironment environment, EventLoop loop, MirrorLink link) {
         this.environment = environment;
         this.loop = loop;
         this.link = link;
-        this.scope = LinkScope.of(link.scope());
+        this.scope = LinkScope.ifValid(link.scope());
         this.source = new SourceCluster(
                 environment.sources(),
                 link.name(),
@@ -103,7 +103,7 @@ final class GroupLink {
                                 done -> local().copiedEnds(copied, done))
                         .thenApply(ends -> {
                             CopyPlan.Facts facts =
-                                    new CopyPlan.Facts(link.name(), scope, topics, metadata.topics(), ends);
+                                    new CopyPlan.Facts(link.name(), scope(), topics, metadata.topics(), ends);
                             SortedMap<String, CopyPlan> plans = new TreeMap<>();
                             byGroup.forEach((group, offsets) -> plans.put(group, new CopyPlan(facts, offsets)));
                             return plans;
@@ -183,7 +183,7 @@ final class GroupLink {
 
     boolean isPaused() {
         MirrorLink now = local().links().get(link.name());
-        return isClosed || now == null || now.isPaused();
+        return isClosed || scope.isEmpty() || now == null || now.isPaused();
     }
 
     /** Whether it has promoted topics, and no mirror. */
@@ -194,6 +194,11 @@ final class GroupLink {
                 .toList();
         return !copied.isEmpty()
                 && copied.stream().noneMatch(state -> state.mirror().isMirror());
+    }
+
+    /** Of a link that is not paused. */
+    LinkScope scope() {
+        return scope.orElseThrow();
     }
 
     LocalGroups local() {

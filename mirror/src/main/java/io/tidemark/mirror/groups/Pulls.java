@@ -85,7 +85,7 @@ final class Pulls {
                     link.groups.list(broker),
                     all -> {
                         all.keySet()
-                                .removeIf(group -> !link.scope.hasGroup(group)
+                                .removeIf(group -> !link.scope().hasGroup(group)
                                         || !link.local().coordinates(group));
                         listed.addAll(all.keySet());
                         pull(broker, all);

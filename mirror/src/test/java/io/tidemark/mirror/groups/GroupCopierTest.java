@@ -266,6 +266,9 @@ final class GroupCopierTest implements LocalGroups {
         link(false);
         assertWaits(() -> mirror(Mode.STOPPED, 10), "the mirror orders-0 is stopped");
         mirror(Mode.COPYING, 10);
+        MirrorLink invalid = new MirrorLink(LINK, "source", MirrorLink.Scope.of("("), 0, false);
+        assertWaits(() -> links.put(LINK, invalid), "the link is paused");
+        link(false);
         assertWaits(() -> source.isDown = true, "it is down");
         source.isDown = false;
         assertWaits(() -> group.offsets.put(new TopicPartition("orders", 1), 1L), "orders-1 is not mirrored yet");

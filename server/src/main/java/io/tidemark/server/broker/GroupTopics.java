@@ -39,14 +39,18 @@ final class GroupTopics {
         if (!view.links().equals(links)) {
             links = view.links();
             SortedMap<String, Links.Scope> scopes = new TreeMap<>();
-            links.forEach((name, link) -> {
-                LinkScope scope = LinkScope.of(link.scope());
-                scopes.put(name, new Links.Scope(scope::hasGroup, scope::hasTopic));
-            });
+            links.forEach((name, link) -> scopes.put(name, scopeOf(link)));
             topics = new Topics(
                     topics.byName(), isGone, new Links(scopes, topics.links().version() + 1));
         }
         return topics;
+    }
+
+    /** With invalid patterns any group may be the link's, so that none loses its tags. */
+    private static Links.Scope scopeOf(MirrorLink link) {
+        return LinkScope.ifValid(link.scope())
+                .map(scope -> new Links.Scope(scope::hasGroup, scope::hasTopic))
+                .orElseGet(() -> new Links.Scope(group -> true, topic -> false));
     }
 
     private void take(String name, @Nullable TopicState topic) {
