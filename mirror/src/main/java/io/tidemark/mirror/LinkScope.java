@@ -1,11 +1,11 @@
 package io.tidemark.mirror;
 
-import java.util.Optional;
 import com.google.re2j.Pattern;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.text.internal.Escapes;
 import java.util.List;
+import java.util.Optional;
 
 /** Which topics and groups of its source a link copies. Immutable. Making one compiles the patterns, so keep it while they stay. */
 public final class LinkScope {

@@ -106,9 +106,10 @@ final class MovedGroupsIT {
             assertThat(Clients.consume(old, 2)).containsExactly("a", "b");
             redeployed = CompletableFuture.supplyAsync(() -> Clients.consume(target, "joined", "kafka-joined", 1));
             eventually()
-                    .until(() -> problems()
-                            .contains(
-                                    "kafka-joined: its consumers wait to join, because it still has members at the source"));
+                    .until(
+                            () -> problems()
+                                    .contains(
+                                            "kafka-joined: its consumers wait to join, because it still has members at the source"));
             Clients.produce(source, "joined", "c");
             assertThat(Clients.consume(old, 1)).containsExactly("c");
         }
