@@ -71,7 +71,8 @@ final class TopicPlan {
         if (mirror != null && source.partitions().size() > mirror.partitions().size()) {
             UUID id =
                     Objects.requireNonNull(mirror.partitions().get(0)).mirror().sourceTopicId();
-            steps.add(add(name, id, source, new TreeMap<>()));
+            // Should the mirror be deleted meanwhile, this creates it, and must not do so without its settings.
+            steps.add(add(name, id, source, mirror.configs()));
         }
         if (settings.failure().isPresent()) {
             // KAFKA-12254: under our defaults, a compacted topic would lose its old records.

@@ -5,6 +5,7 @@ import io.tidemark.model.TopicState;
 import io.tidemark.model.mirror.MirrorChange;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,7 +46,10 @@ final class TopicSync {
                 .thenCompose(read -> {
                     List<TopicPlan.Step> confirmed =
                             plan.steps().stream().filter(proposed::contains).toList();
-                    proposed = plan.steps();
+                    // A step that is taken now needs two new readings: the next may still see the cluster as it was
+                    // before.
+                    proposed = new HashSet<>(plan.steps());
+                    confirmed.forEach(proposed::remove);
                     agreed.keySet().retainAll(survey.copied());
                     agreed.putAll(plan.settled());
                     return InTurn.each(confirmed, PARALLEL, step -> take(round, plan, step))

@@ -104,6 +104,18 @@ final class TopicSyncTest extends SyncRig {
     }
 
     @Test
+    void shouldNotBlameAnOperatorForWhatChangedAtTheSourceDuringAPause() {
+        source.create("a", 1).set("retention.ms", "1000");
+        link(".*");
+        push(new MirrorLink(LINK, "source", MirrorLink.Scope.of(".*"), 0, true));
+        source.create("a", 2);
+        link(".*");
+
+        assertThat(configs("a")).isEmpty();
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
     void shouldChangeNothingOnTheWordOfOneResponse() {
         FakeSource.Topic a = source.create("a", 1);
         link(".*");
