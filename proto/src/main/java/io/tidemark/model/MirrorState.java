@@ -29,6 +29,10 @@ public record MirrorState(
     /** Of a partition that never was a mirror. */
     public static final MirrorState NONE = new MirrorState(Mode.NONE, "", new UUID(0, 0), 0, -1, -1, 0, -1, "");
 
+    /** The reason of a partition that a repeated reverse truncates, and that nothing else but a truncation lets copy. */
+    public static final String REVERSE_INTERRUPTED =
+            "the reverse was interrupted before this partition was truncated: repeat it, or reset the partition";
+
     /** Who writes the partition. */
     public enum Mode {
         /** Its producers. */
@@ -58,5 +62,10 @@ public record MirrorState(
     /** Whether it was a mirror, and now takes writes. */
     public boolean isSwitched() {
         return mode == Mode.PROMOTED || mode == Mode.FAILED_OVER;
+    }
+
+    /** Whether a reverse has made it a mirror, but not truncated it. */
+    public boolean awaitsReverse() {
+        return reason.equals(REVERSE_INTERRUPTED);
     }
 }

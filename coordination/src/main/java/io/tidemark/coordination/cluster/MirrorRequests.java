@@ -149,7 +149,7 @@ final class MirrorRequests {
         return offsetsRefusal(topic, offsets)
                 .or(() -> whileResetting(named.stream()))
                 .or(() -> named.stream()
-                        .filter(each -> MirrorSteps.awaitsReverse(each.mirror()))
+                        .filter(each -> each.mirror().awaitsReverse())
                         .findFirst()
                         .flatMap(each -> violation(
                                 each.partition() + ": " + each.mirror().reason())));

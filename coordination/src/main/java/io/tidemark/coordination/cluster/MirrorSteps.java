@@ -21,10 +21,6 @@ final class MirrorSteps {
     /** A reason is in the partition's node and in each push of it. */
     static final int LONGEST_REASON = 300;
 
-    /** Also marks the partition as one that a repeated reverse truncates, and that nothing else but a truncation lets copy. */
-    private static final String REVERSE_INTERRUPTED =
-            "the reverse was interrupted before this partition was truncated: repeat it, or reset the partition";
-
     private static final String RESTORED =
             "ZooKeeper was restored from a backup: if the topic was promoted or failed over after"
                     + " the backup, fail over again; otherwise resume it";
@@ -65,7 +61,7 @@ final class MirrorSteps {
      * operator knows whether the topic is still a mirror.
      */
     static MirrorState restored(MirrorState old) {
-        MirrorState next = old.isMirror() && !awaitsReverse(old) ? stopped(old, RESTORED) : old;
+        MirrorState next = old.isMirror() && !old.awaitsReverse() ? stopped(old, RESTORED) : old;
         return changed(next, next.mode(), 0, -1, next.firstOwnEpoch(), next.reason());
     }
 
@@ -100,11 +96,7 @@ final class MirrorSteps {
     }
 
     static MirrorState awaitingReverse(MirrorState following) {
-        return stopped(following, REVERSE_INTERRUPTED);
-    }
-
-    static boolean awaitsReverse(MirrorState state) {
-        return state.reason().equals(REVERSE_INTERRUPTED);
+        return stopped(following, MirrorState.REVERSE_INTERRUPTED);
     }
 
     static MirrorState withProgress(MirrorState old, long skippedOffsets, long caughtUpMs) {

@@ -71,7 +71,7 @@ final class MirrorTopics {
     static void resume(ClusterDraft draft, Topic topic, boolean acceptsMissedTombstones) {
         draft.forEachPartition(new Scope(topic.name()), partition -> {
             MirrorState old = partition.mirror();
-            if (!old.isMirror() || MirrorSteps.awaitsReverse(old)) {
+            if (!old.isMirror() || old.awaitsReverse()) {
                 return;
             }
             MirrorState next = MirrorSteps.withProgress(old, 0, acceptsMissedTombstones ? -1 : old.caughtUpMs());
@@ -116,7 +116,7 @@ final class MirrorTopics {
         }
         forEachOffset(draft, change.topic(), change.offsets(), (partition, offset) -> {
             MirrorState old = partition.mirror();
-            if (!old.isMirror() || MirrorSteps.awaitsReverse(old)) {
+            if (!old.isMirror() || old.awaitsReverse()) {
                 MirrorState following =
                         MirrorSteps.following(old, change.link(), change.sourceTopicId(), draft.wallMs());
                 MirrorSteps.begin(
