@@ -27,6 +27,11 @@ public final class MirrorAdmin {
         this.coordinators = coordinators;
     }
 
+    /** Returns the steps of promoting, reversing and verifying mirrors. */
+    public CutoverAdmin cutover() {
+        return new CutoverAdmin(calls);
+    }
+
     /**
      * Returns the links and the states of their partitions, as any broker has them, and the statuses of those that this broker leads.
      *

@@ -1,11 +1,13 @@
 package io.tidemark.mirror.cutover;
 
+import io.tidemark.core.config.MirrorKeys;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.mirror.source.OffsetQueries;
 import io.tidemark.mirror.source.OffsetQueries.EpochQuery;
 import io.tidemark.mirror.source.OffsetQueries.Found;
 import io.tidemark.mirror.source.SourceCluster;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceFailures;
 import io.tidemark.mirror.source.SourceMetadata;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
@@ -30,8 +32,6 @@ import java.util.function.ToIntFunction;
  * concerns one topic or partition is in the result.
  */
 public final class EndsQuery {
-    private static final String FIRST_OWN_EPOCH = "mirror.first.own.epoch";
-    private static final String FORMER_TOPIC_ID = "mirror.source.topic.id";
 
     private final SourceCluster source;
     private final MetadataSurvey survey;
@@ -60,8 +60,8 @@ public final class EndsQuery {
     /** The same with each topic's {@link Takeover}, if it has one. Its {@link LogEnds#epochEnd} is where the first own epoch begins. */
     public static CompletableFuture<SourceEnds> takeovers(SourceCluster source, Collection<String> topics) {
         return source.any()
-                .thenCompose(
-                        broker -> TopicSettings.of(source, broker, topics, List.of(FIRST_OWN_EPOCH, FORMER_TOPIC_ID)))
+                .thenCompose(broker -> TopicSettings.of(
+                        source, broker, topics, List.of(MirrorKeys.FIRST_OWN_EPOCH, MirrorKeys.SOURCE_TOPIC_ID)))
                 .thenCompose(settings -> {
                     SortedMap<String, Takeover> takeovers = new TreeMap<>();
                     SortedMap<String, KafkaError> errors = new TreeMap<>();
@@ -80,8 +80,8 @@ public final class EndsQuery {
     }
 
     private static Optional<Takeover> takeover(SortedMap<String, String> values) {
-        String epoch = values.get(FIRST_OWN_EPOCH);
-        String id = values.get(FORMER_TOPIC_ID);
+        String epoch = values.get(MirrorKeys.FIRST_OWN_EPOCH);
+        String id = values.get(MirrorKeys.SOURCE_TOPIC_ID);
         try {
             return epoch == null || id == null
                     ? Optional.empty()
@@ -90,7 +90,8 @@ public final class EndsQuery {
         } catch (IllegalArgumentException e) {
             throw new SourceException(
                     SourceException.Kind.MALFORMED,
-                    "the source has sent an invalid " + FIRST_OWN_EPOCH + " or " + FORMER_TOPIC_ID);
+                    "the source has sent an invalid " + MirrorKeys.FIRST_OWN_EPOCH + " or "
+                            + MirrorKeys.SOURCE_TOPIC_ID);
         }
     }
 
@@ -143,7 +144,7 @@ public final class EndsQuery {
 
     private CompletableFuture<SortedMap<TopicPartition, LogEnds>> askLeader(
             int brokerId, SortedMap<TopicPartition, Integer> current) {
-        return Futures.orElse(
+        return SourceFailures.recover(
                 source.shared(brokerId).thenCompose(connection -> ask(new OffsetQueries(source, connection), current)),
                 failure -> {
                     SortedMap<TopicPartition, LogEnds> none = new TreeMap<>();

@@ -2,6 +2,7 @@ package io.tidemark.mirror.cutover;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.mirror.source.SourceCluster;
+import io.tidemark.mirror.source.SourceFailures;
 import io.tidemark.mirror.source.SourceMetadata;
 import io.tidemark.mirror.source.SourceMetadata.Leader;
 import io.tidemark.mirror.source.SourceMetadata.Topic;
@@ -32,7 +33,7 @@ final class MetadataSurvey {
         return source.metadata(List.of()).thenCompose(first -> {
             MetadataSurvey survey = new MetadataSurvey(first);
             return Futures.all(survey.asked.stream()
-                            .map(id -> Futures.orElse(
+                            .map(id -> SourceFailures.recover(
                                     source.metadataAt(id, topics).thenApply(survey::add),
                                     failure -> survey.doubt("the source's broker " + id + " has not sent its metadata: "
                                             + failure.getMessage())))

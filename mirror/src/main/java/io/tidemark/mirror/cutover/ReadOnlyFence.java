@@ -1,5 +1,6 @@
 package io.tidemark.mirror.cutover;
 
+import io.tidemark.core.config.MirrorKeys;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.IncrementalAlterConfigsMessages;
 import io.tidemark.kafka.wire.messages.IncrementalAlterConfigsMessages.Config;
@@ -14,15 +15,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tidemark's topic setting {@code read.only}. It needs no authorizer, and stops super users too. */
 record ReadOnlyFence(SourceCluster source) implements FenceMethod {
-    private static final String KEY = "read.only";
     private static final int SET = 0;
     private static final int DELETE = 1;
 
     /** Whether the source knows the setting. */
     CompletableFuture<Boolean> isSupported(SourceConnection broker, SortedSet<String> topics) {
-        return TopicSettings.of(source, broker, topics, List.of(KEY))
+        return TopicSettings.of(source, broker, topics, List.of(MirrorKeys.READ_ONLY))
                 .thenApply(found -> found.values().stream()
-                        .anyMatch(settings -> settings.values().containsKey(KEY)));
+                        .anyMatch(settings -> settings.values().containsKey(MirrorKeys.READ_ONLY)));
     }
 
     @Override
@@ -37,26 +37,27 @@ record ReadOnlyFence(SourceCluster source) implements FenceMethod {
 
     @Override
     public CompletableFuture<Seen> look(SourceConnection broker, SortedSet<String> topics) {
-        return TopicSettings.of(source, broker, topics, List.of(KEY)).thenApply(found -> {
-            SortedSet<String> fenced = new TreeSet<>();
-            found.forEach((topic, settings) -> {
-                if (settings.error() == KafkaError.NONE
-                        && Boolean.parseBoolean(settings.values().get(KEY))) {
-                    fenced.add(topic);
-                }
-            });
-            return new Seen(Outcome.OK, fenced, new TreeSet<>());
-        });
+        return TopicSettings.of(source, broker, topics, List.of(MirrorKeys.READ_ONLY))
+                .thenApply(found -> {
+                    SortedSet<String> fenced = new TreeSet<>();
+                    found.forEach((topic, settings) -> {
+                        if (settings.error() == KafkaError.NONE
+                                && Boolean.parseBoolean(settings.values().get(MirrorKeys.READ_ONLY))) {
+                            fenced.add(topic);
+                        }
+                    });
+                    return new Seen(Outcome.OK, fenced, new TreeSet<>());
+                });
     }
 
     @Override
     public CompletableFuture<List<Outcome>> set(List<String> topics) {
-        return alter(topics, new Config(KEY, SET, "true"));
+        return alter(topics, new Config(MirrorKeys.READ_ONLY, SET, "true"));
     }
 
     @Override
     public CompletableFuture<List<Outcome>> lift(List<String> topics) {
-        return alter(topics, new Config(KEY, DELETE, null));
+        return alter(topics, new Config(MirrorKeys.READ_ONLY, DELETE, null));
     }
 
     private CompletableFuture<List<Outcome>> alter(List<String> topics, Config change) {

@@ -3,6 +3,7 @@ package io.tidemark.mirror.cutover;
 import io.tidemark.mirror.cutover.FenceMethod.Outcome;
 import io.tidemark.mirror.source.SourceCluster;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceFailures;
 import io.tidemark.model.mirror.FenceState;
 import io.tidemark.model.mirror.FenceState.Action;
 import io.tidemark.model.mirror.FenceState.Obstacle;
@@ -101,7 +102,7 @@ public final class SourceFence {
 
     private CompletableFuture<String> gapAt(int brokerId) {
         String broker = "the source's broker " + brokerId;
-        return Futures.orElse(
+        return SourceFailures.recover(
                 source.shared(brokerId)
                         .thenCompose(connection -> method.look(connection, topics))
                         .thenApply(seen -> seen.fenced().containsAll(topics)

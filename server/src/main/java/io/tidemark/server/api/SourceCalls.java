@@ -80,6 +80,12 @@ public final class SourceCalls {
         call.home.execute(() -> call.start(work));
     }
 
+    /** The same for a step of an operator's command that reads only this broker's logs. */
+    public <A extends Message> void runHere(
+            Responder<A> responder, A empty, Function<EventLoop, CompletableFuture<A>> work) {
+        run("", responder, empty, (unused, home) -> work.apply(home));
+    }
+
     /** Ends the calls that run. */
     public synchronized void close() {
         isClosed = true;

@@ -1,5 +1,7 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.server.api.CutoverApi;
+import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.MirrorApi;
 import io.tidemark.server.api.MirrorGroupApi;
 import java.util.concurrent.Executor;
@@ -8,8 +10,9 @@ import java.util.concurrent.Executor;
 public final class MirrorApis {
     private final MirrorApi links;
     private final MirrorGroupApi groups;
+    private final CutoverApi cutover;
 
-    MirrorApis(BrokerContext context, BrokerAssembly broker, Executor describer) {
+    MirrorApis(BrokerContext context, BrokerAssembly broker, FetchApi fetches, Executor describer) {
         Mirroring mirroring = broker.mirroring();
         groups = new MirrorGroupApi(
                 context.config().brokerId(), broker.groups(), mirroring.groups()::move, broker::forgetOffsets);
@@ -20,6 +23,12 @@ public final class MirrorApis {
                 mirroring.problems(),
                 mirroring.sourceCalls(),
                 describer);
+        cutover = new CutoverApi(
+                mirroring.sourceCalls(),
+                context.metadata()::view,
+                broker.replication().local(),
+                fetches,
+                context.environment().clock());
     }
 
     public MirrorGroupApi groups() {
@@ -28,5 +37,9 @@ public final class MirrorApis {
 
     public MirrorApi links() {
         return links;
+    }
+
+    public CutoverApi cutover() {
+        return cutover;
     }
 }

@@ -93,7 +93,7 @@ public final class RequestLayer {
         TierOverview overview = new TierOverview(context, broker);
         overview.publish();
         tiers = new TierApi(overview, context.metadata()::view, environment.clock(), describer, tierInspector);
-        mirrors = new MirrorApis(context, broker, describer);
+        mirrors = new MirrorApis(context, broker, api.fetch(), describer);
     }
 
     private OffsetsApi offsetsApi(LocalReplicas replicas) {

@@ -3,10 +3,18 @@ package io.tidemark.server.grpc.control;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.server.broker.MirrorApis;
 import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.wire.v1.DescribeLocalEndsRequest;
+import io.tidemark.wire.v1.DescribeLocalEndsResponse;
 import io.tidemark.wire.v1.DescribeMirrorsRequest;
 import io.tidemark.wire.v1.DescribeMirrorsResponse;
+import io.tidemark.wire.v1.DescribeSourceEndsRequest;
+import io.tidemark.wire.v1.DescribeSourceEndsResponse;
 import io.tidemark.wire.v1.DescribeSourceRequest;
 import io.tidemark.wire.v1.DescribeSourceResponse;
+import io.tidemark.wire.v1.DigestMirrorRequest;
+import io.tidemark.wire.v1.DigestMirrorResponse;
+import io.tidemark.wire.v1.FenceSourceRequest;
+import io.tidemark.wire.v1.FenceSourceResponse;
 import io.tidemark.wire.v1.ForgetOffsetsRequest;
 import io.tidemark.wire.v1.ForgetOffsetsResponse;
 import io.tidemark.wire.v1.MirrorServiceGrpc;
@@ -41,5 +49,27 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
     @Override
     public void describeSource(DescribeSourceRequest request, StreamObserver<DescribeSourceResponse> observer) {
         calls.serve("DescribeSource", apis.links()::describeSource, request, observer);
+    }
+
+    @Override
+    public void describeSourceEnds(
+            DescribeSourceEndsRequest request, StreamObserver<DescribeSourceEndsResponse> observer) {
+        calls.serve("DescribeSourceEnds", apis.cutover()::sourceEnds, request, observer);
+    }
+
+    @Override
+    public void describeLocalEnds(
+            DescribeLocalEndsRequest request, StreamObserver<DescribeLocalEndsResponse> observer) {
+        calls.serve("DescribeLocalEnds", apis.cutover()::localEnds, request, observer);
+    }
+
+    @Override
+    public void fenceSource(FenceSourceRequest request, StreamObserver<FenceSourceResponse> observer) {
+        calls.serve("FenceSource", apis.cutover()::fence, request, observer);
+    }
+
+    @Override
+    public void digestMirror(DigestMirrorRequest request, StreamObserver<DigestMirrorResponse> observer) {
+        calls.serve("DigestMirror", apis.cutover()::digest, request, observer);
     }
 }
