@@ -24,6 +24,10 @@
       <groupId>io.tidemark</groupId>
       <artifactId>coordination</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>mirror</artifactId>
+    </dependency>
     <!-- gRPC is for the stub broker in cli/start only. -->
     <dependency>
       <groupId>io.grpc</groupId>

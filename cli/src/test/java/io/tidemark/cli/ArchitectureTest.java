@@ -21,6 +21,10 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.core.log.offline..",
             "io.tidemark.core.checkpoint..",
             "io.tidemark.core.config..",
+            "io.tidemark.mirror.cutover..",
+            "io.tidemark.mirror.verify..",
+            "io.tidemark.mirror.source..",
+            "io.tidemark.mirror.net..",
             "io.tidemark.coordination.zookeeper.inspect.."
         };
     }

@@ -14,5 +14,10 @@ import picocli.CommandLine.Command;
         subcommands = {
             MirrorStatusCommand.class,
             MirrorMoveGroup.class,
+            MirrorVerify.class,
+            MirrorPromote.class,
+            MirrorFailover.class,
+            MirrorReset.class,
+            MirrorReverse.class,
         })
 public final class MirrorCommand {}

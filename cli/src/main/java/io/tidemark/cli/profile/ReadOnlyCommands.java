@@ -43,6 +43,7 @@ final class ReadOnlyCommands {
             "log index",
             "log verify",
             "mirror status",
+            "mirror verify",
             "partition describe",
             "partition list",
             "perf consume",

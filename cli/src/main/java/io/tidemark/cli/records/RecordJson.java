@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * A record as one line of JSON. Where a key or value is not UTF-8, its text has U+FFFD and {@code keyBase64} or {@code valueBase64} has
  * the bytes. The keys are a contract.
  */
-final class RecordJson {
+public final class RecordJson {
     static final String BASE64 = "Base64";
 
     private RecordJson() {}
 
-    static void write(ConsumerRecord record, OutputStream out) throws IOException {
+    public static void write(ConsumerRecord record, OutputStream out) throws IOException {
         out.write((line(record) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 

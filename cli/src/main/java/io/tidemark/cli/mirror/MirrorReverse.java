@@ -1,0 +1,224 @@
+package io.tidemark.cli.mirror;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.Seconds;
+import io.tidemark.cli.support.TopicLookup;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.mirror.BrokerMirrors;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark mirror reverse}. */
+@Command(
+        name = "reverse",
+        description = {
+            "Make topics mirrors of the Tidemark that has taken over from them.",
+            "Run it at the old cluster, after a failover or promote. It creates the link NAME, if there is none.",
+            "Writes stop; the records that only this cluster has are saved to files and removed; the groups' offsets are deleted."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tidemark mirror reverse west --dry-run",
+            "  tidemark mirror reverse west orders --save-dir /var/tmp"
+        })
+final class MirrorReverse implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private ReportOption output = new ReportOption();
+
+    @Mixin
+    private ProgressOption progress = new ProgressOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private TailFiles files = new TailFiles();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "name of the other cluster's source file, and so of the link")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "TOPIC",
+            description = "topic names; default: all that the other cluster has taken over from this one")
+    private List<String> named = new ArrayList<>();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "2m",
+            description = "how long open transactions may take to end; default ${DEFAULT-VALUE}")
+    private int waitSeconds;
+
+    @Override
+    public Integer call() {
+        if (!MirrorLink.isLegalName(name)) {
+            throw new CommandFailure(ExitCode.USAGE, MirrorLink.NAME_RULE);
+        }
+        return cluster.talk(admin -> reverse(new MirrorSession(cluster, admin, "cannot reverse link " + name)));
+    }
+
+    private int reverse(MirrorSession session) {
+        named.forEach(topic -> new TopicLookup(cluster, session.what()).find(session.admin(), topic));
+        Metadata metadata = session.answer(session.admin().describeCluster());
+        BrokerMirrors mirrors = session.answer(session.admin().mirrors().describe(""));
+        ReversePlan plan = ReversePlan.of(session, name, metadata, mirrors, named);
+        Set<String> topics = plan.sourceIds().keySet();
+        if (topics.isEmpty() && plan.done().isEmpty()) {
+            throw session.failure(
+                    ExitCode.REFUSED,
+                    "the other cluster has taken over none of this cluster's topics",
+                    "run it at the old cluster, with a source file that names the new one; name a topic to learn more");
+        }
+        if (!named.isEmpty() && !plan.done().isEmpty() && !dryRun.isAsked()) {
+            confirmation.require(
+                    name,
+                    LinkTopics.some(plan.done())
+                            + " already are mirrors. The groups' offsets in them will be deleted again, also of groups that have moved here.",
+                    session.what());
+            StaleOffsets.forget(session, name, plan.done(), output.output());
+        }
+        if (topics.isEmpty()) {
+            return print(plan, List.of(), List.of());
+        }
+        return prepare(
+                session,
+                metadata,
+                plan,
+                mirrors.links().containsKey(name) ? Optional.empty() : Optional.of(newLink(plan)));
+    }
+
+    /** Makes every check that can come before the first change. */
+    private int prepare(MirrorSession session, Metadata metadata, ReversePlan plan, Optional<MirrorChange> creation) {
+        Set<String> topics = plan.sourceIds().keySet();
+        creation.ifPresent(change -> session.answer(session.admin().alterMirror(change, Wire.Effect.VALIDATE_ONLY)));
+        SortedMap<String, List<Tail>> tails = plan.tails(new Leaders(session)
+                .knownEnds(Leaders.withoutEpochs(plan.offsets().keySet())));
+        tails.forEach((topic, each) -> Tail.refuseTiered(session, topic(metadata, topic), each));
+        StaleOffsets offsets = StaleOffsets.of(session, topics);
+        List<Tail> all = new ArrayList<>();
+        if (dryRun.isAsked()) {
+            tails.forEach((topic, each) -> all.addAll(files.count(session, topic(metadata, topic), each)));
+            return print(plan, all, offsets.byGroup().keySet());
+        }
+        tails.values().forEach(all::addAll);
+        files.requireWritable(session, all);
+        confirmation.require(
+                name,
+                List.of(
+                        LinkTopics.some(topics) + " will take no more writes here, and copy cluster " + plan.clusterId()
+                                + ".",
+                        Tail.extent(all) + " will be saved and removed, and the offsets of "
+                                + offsets.byGroup().size() + " groups deleted."
+                                + (plan.compacted().isEmpty()
+                                        ? ""
+                                        : " Compacted topics are emptied, and copied again.")),
+                session.what());
+        creation.ifPresent(change -> session.answer(session.admin().alterMirror(change, Wire.Effect.APPLIED)));
+        return apply(session, metadata, plan);
+    }
+
+    private int apply(MirrorSession session, Metadata metadata, ReversePlan plan) {
+        Waiting waiting = new Waiting();
+        List<Tail> removed = new ArrayList<>();
+        StaleOffsets offsets;
+        try (Progress shown = progress.start(progress.mode(output.output()), waiting::line)) {
+            LocalFence fence = new LocalFence(session, plan.offsets().keySet());
+            SortedMap<String, List<Tail>> tails = plan.tails(fence.set(waiting, Duration.ofSeconds(waitSeconds)));
+            shown.step("stopped the writes to " + LinkTopics.some(tails.keySet()) + " with read.only");
+            shown.end();
+            tails.forEach((topic, each) -> Tail.refuseTiered(session, topic(metadata, topic), each));
+            tails.replaceAll((topic, each) -> files.save(session, topic(metadata, topic), each));
+            tails.values().forEach(removed::addAll);
+            // Before the first removal, so that no failure hides where the records are.
+            removed.stream()
+                    .flatMap(tail -> tail.file().stream())
+                    .distinct()
+                    .forEach(file -> shown.step("saved " + file));
+            offsets = StaleOffsets.of(session, tails.keySet());
+            offsets.delete(Wire.Effect.APPLIED);
+            fence.requireUnchanged(removed);
+            tails.forEach((topic, each) -> SwitchReport.apply(
+                    session, plan.change(name, topic, each), "repeat the command, and keep the files of both runs"));
+        }
+        StaleOffsets.forget(session, name, plan.sourceIds().keySet(), output.output());
+        return print(plan, removed, offsets.byGroup().keySet());
+    }
+
+    private MirrorChange newLink(ReversePlan plan) {
+        List<String> patterns = plan.sourceIds().keySet().stream()
+                .map(topic -> topic.replace(".", "\\."))
+                .toList();
+        MirrorLink.Scope scope =
+                new MirrorLink.Scope(patterns, List.of(), List.of(".*"), true, new TreeMap<>(), 0, new TreeMap<>());
+        return new MirrorChange.CreateLink(new MirrorLink(name, plan.clusterId(), scope, 0, false));
+    }
+
+    private static Metadata.Topic topic(Metadata metadata, String topic) {
+        return Objects.requireNonNull(metadata.topics().get(topic));
+    }
+
+    private int print(ReversePlan plan, List<Tail> tails, Collection<String> groups) {
+        Output out = output.output();
+        Set<String> topics = plan.sourceIds().keySet();
+        JsonObject json = new JsonObject();
+        json.addProperty("link", name);
+        json.addProperty("dryRun", dryRun.isAsked());
+        json.add("topics", MirrorFormat.strings(topics));
+        json.add("copiedAgain", MirrorFormat.strings(plan.compacted()));
+        json.add("alreadyMirrors", MirrorFormat.strings(plan.done()));
+        json.add("notTakenOver", MirrorFormat.strings(plan.left()));
+        json.add("groups", MirrorFormat.strings(groups));
+        String head = topics.isEmpty()
+                ? "already mirrors: " + LinkTopics.some(plan.done())
+                : (dryRun.isAsked() ? "would reverse " : "reversed ") + LinkTopics.some(topics);
+        Tail.print(out, json, head, tails);
+        if (!plan.compacted().isEmpty()) {
+            out.remark(
+                    "compacted, and so emptied and copied again from the start: " + LinkTopics.some(plan.compacted()));
+        }
+        if (!groups.isEmpty()) {
+            out.remark((dryRun.isAsked() ? "would delete" : "deleted") + " the offsets of the groups "
+                    + LinkTopics.some(groups));
+        }
+        if (!plan.left().isEmpty()) {
+            out.remark("not taken over by the other cluster, and left as they are: " + LinkTopics.some(plan.left()));
+        }
+        out.remark("to move back: tidemark mirror status " + name + " --wait 1h, then tidemark mirror promote " + name);
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,195 @@
+package io.tidemark.cli.mirror;
+
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Pause;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.Units;
+import io.tidemark.mirror.cutover.Proof;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.FenceState.Action;
+import io.tidemark.model.mirror.LocalEnds;
+import io.tidemark.model.mirror.LogEnds;
+import io.tidemark.model.mirror.SourceEnds;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.SystemClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The steps of {@code mirror promote} up to the switch: catch up, fence, prove. Each may be repeated. Used once. */
+final class Promotion {
+    private static final Clock CLOCK = new SystemClock();
+
+    private final MirrorSession session;
+    private final String link;
+    private final SortedSet<String> topics;
+    private final Optional<FenceAccess> fence;
+    private final Duration limit;
+    private final Waiting waiting = new Waiting();
+    private final Proof proof = new Proof(Proof.INTERVAL);
+    private SortedMap<TopicPartition, Long> proven = new TreeMap<>();
+    private volatile boolean mayBeFenced;
+
+    /**
+     * @param fence empty if the producers are stopped
+     * @param limit of each step
+     */
+    Promotion(MirrorSession session, LinkTopics mirrors, Optional<FenceAccess> fence, Duration limit) {
+        this.session = session;
+        this.link = mirrors.link().name();
+        this.topics = mirrors.names();
+        this.fence = fence;
+        this.limit = limit;
+    }
+
+    /** Thread-safe. */
+    String line() {
+        return waiting.line();
+    }
+
+    /** What the source's producers are left with, if the command ends now. Thread-safe. */
+    String aftermath() {
+        return mayBeFenced
+                ? "the fence still stands, so the source refuses producers: repeat the command, or lift it with --abort"
+                : "this command has not fenced the source: repeat it";
+    }
+
+    /** Fails the command if it cannot end well. Changes nothing. */
+    Proof.Round look() {
+        mirrors();
+        fence.ifPresent(access ->
+                mayBeFenced = !access.run(Action.CHECK, topics).fenced().isEmpty());
+        return round(() -> "");
+    }
+
+    /**
+     * Returns the offsets at which the topics may be switched.
+     *
+     * @param first the source's ends when the command began
+     */
+    SortedMap<TopicPartition, Long> run(SourceEnds first, Progress progress) {
+        fence.ifPresent(access -> {
+            // Producers wait from the fence on, so the backlog is copied before it.
+            await("catching up", () -> behind(first));
+            await("fencing the source", () -> setFence(access));
+            progress.step("fenced the source: it refuses writes to " + LinkTopics.some(topics));
+        });
+        await("proving that the source has nothing more", this::prove);
+        return proven;
+    }
+
+    private void await(String stage, Supplier<List<String>> reasons) {
+        Optional<String> left;
+        try {
+            left = waiting.until(stage, limit, reasons);
+        } catch (CommandFailure e) {
+            throw mayBeFenced
+                    ? new CommandFailure(
+                            e.exitCode(), e.getMessage() + "; the fence still stands, and --abort lifts it", e.next())
+                    : e;
+        }
+        if (left.isPresent()) {
+            throw session.failure(
+                    ExitCode.TIMED_OUT,
+                    "timed out after " + Units.seconds(limit.toSeconds()) + " of " + stage + ": " + left.get(),
+                    aftermath());
+        }
+    }
+
+    private List<String> behind(SourceEnds first) {
+        List<String> reasons = new ArrayList<>();
+        own().forEach((name, mirror) -> {
+            LogEnds ends = mirror.ends();
+            long wanted = first.partition(name).highWatermark();
+            if (!ends.isKnown()) {
+                reasons.add(name + ": " + ends.problem());
+            } else if (ends.highWatermark() < wanted) {
+                reasons.add(name + ": copied up to offset " + ends.highWatermark() + " of " + wanted);
+            }
+        });
+        return reasons;
+    }
+
+    private List<String> setFence(FenceAccess access) {
+        boolean before = mayBeFenced;
+        mayBeFenced = true;
+        try {
+            access.run(Action.SET, topics);
+            return List.of();
+        } catch (CommandFailure e) {
+            mayBeFenced = before || e.exitCode() != ExitCode.REFUSED;
+            throw e;
+        }
+    }
+
+    private List<String> prove() {
+        Proof.Verdict verdict = proof.onRound(round(this::fenceProblem));
+        // Also if the time is over meanwhile: a short limit must not make the proof impossible.
+        if (verdict instanceof Proof.Level level) {
+            Pause.rest(level.left());
+            verdict = proof.onRound(round(this::fenceProblem));
+        }
+        if (verdict instanceof Proof.Holds holds) {
+            proven = holds.offsets();
+            return List.of();
+        }
+        if (verdict instanceof Proof.Refused refused) {
+            throw refusal(refused.reason());
+        }
+        return verdict instanceof Proof.Waits waits
+                ? waits.reasons()
+                : List.of("the source is still written to, or leaders change; super users pass an ACL");
+    }
+
+    private String fenceProblem() {
+        return fence.map(access -> access.run(Action.CHECK, topics).problem()).orElse("");
+    }
+
+    private Proof.Round round(Supplier<String> fenceProblem) {
+        long beganNs = CLOCK.monotonicNs();
+        String problem = fenceProblem.get();
+        SortedMap<TopicPartition, Proof.Mirror> own = own();
+        SourceEnds source = session.answer(session.admin().mirrors().cutover().sourceEnds(link, Proof.lastEpochs(own)));
+        return new Proof.Round(beganNs, problem, own, source, CLOCK.monotonicNs());
+    }
+
+    private SortedMap<TopicPartition, Proof.Mirror> own() {
+        LinkTopics mirrors = mirrors();
+        SortedMap<TopicPartition, LocalEnds> ends = new Leaders(session).ends(mirrors.copiedEpochs());
+        SortedMap<TopicPartition, Proof.Mirror> own = new TreeMap<>();
+        mirrors.partitions().forEach((name, each) -> {
+            LogEnds found = Objects.requireNonNull(ends.get(name)).ends();
+            boolean isOfState = !found.isKnown() || found.leaderEpoch() == each.leaderEpoch();
+            own.put(
+                    name,
+                    new Proof.Mirror(each.state(), isOfState ? found : LogEnds.unknown("its leader here is changing")));
+        });
+        return own;
+    }
+
+    private LinkTopics mirrors() {
+        LinkTopics now = LinkTopics.of(session, link, topics);
+        if (now.link().isPaused()) {
+            throw session.failure(ExitCode.REFUSED, "the link is paused", "tidemark mirror resume " + link);
+        }
+        now.partitions()
+                .forEach((name, each) -> Proof.refusal(name, each.state()).ifPresent(why -> {
+                    throw refusal(why);
+                }));
+        return now;
+    }
+
+    private CommandFailure refusal(String why) {
+        return session.failure(
+                ExitCode.REFUSED,
+                why,
+                "tidemark mirror resume or reset lets a mirror go on; name topics to promote only those; failover switches it as it is");
+    }
+}
