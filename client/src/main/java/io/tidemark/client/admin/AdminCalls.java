@@ -176,7 +176,11 @@ final class AdminCalls {
             if (found instanceof Reply.Value<BrokerConnection> broker) {
                 each.call().accept(broker.value(), answer);
             } else if (found instanceof Reply.Failure<?> failure) {
-                answer.accept(Reply.failed(failure.error(), failure.message()));
+                // Only the search's request may have arrived, so a change can be tried again.
+                boolean isUnsent =
+                        each.kind() != Kind.QUESTION && failure.error().outcome() == ErrorCode.Outcome.UNKNOWN;
+                answer.accept(
+                        Reply.failed(isUnsent ? ErrorCode.BROKER_NOT_AVAILABLE : failure.error(), failure.message()));
             }
         });
         search.ask(addresses);

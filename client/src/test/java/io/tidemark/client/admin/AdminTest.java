@@ -151,6 +151,23 @@ final class AdminTest {
     }
 
     @Test
+    void shouldRepeatAChangeWhenOnlyTheSearchForABrokerHasTimedOut() {
+        broker.failure = ErrorCode.REQUEST_TIMED_OUT;
+        Admin ofTwo = new Admin(
+                new Admin.Settings(List.of(new Endpoint("broker", 1), new Endpoint("broker", 2)), TIMEOUT),
+                new ClientRuntime(loop, loop, new NoJitter()),
+                broker,
+                () -> {});
+
+        CompletableFuture<String> created = ofTwo.createTopic(new Wire.TopicCreation("a", 1, 1, new TreeMap<>()));
+        loop.advance(Duration.ofMillis(200));
+        broker.failure = ErrorCode.NONE;
+        loop.advance(Duration.ofSeconds(1));
+
+        assertThat(created).isCompletedWithValue("topic-id");
+    }
+
+    @Test
     void shouldEndTheBackoffOfAConnectionWhenItRetries() {
         broker.isBackingOff = true;
 
