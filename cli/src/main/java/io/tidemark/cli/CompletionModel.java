@@ -57,6 +57,8 @@ final class CompletionModel {
             return "@topic";
         } else if (label.equals("GROUP") || option.equals("--group")) {
             return "@group";
+        } else if (description.startsWith("link name")) {
+            return "@mirror";
         } else if (label.equals("TRANSACTIONAL_ID")) {
             return "@txn";
         } else if (description.startsWith("broker id") || description.startsWith("id of the new leader")) {

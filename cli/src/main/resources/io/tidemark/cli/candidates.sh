@@ -2,7 +2,7 @@
 # usage: bash candidates.sh COMMAND WORD... <MODEL
 # Prints the completions of the last word as CANDIDATE<tab>DESCRIPTION. Exits with 3 if the shell should complete a file name.
 # A row of the model is COMMAND:WORD:VALUES:DESCRIPTION. WORD is a subcommand, an option, or a position (#0, #*).
-# VALUES is empty for a flag, a list of choices, or one of @command, @file, @text, @topic, @group, @txn, @broker and @profile.
+# VALUES is empty for a flag, a list of choices, or one of @command, @file, @text, @topic, @group, @txn, @broker, @mirror and @profile.
 program=${1/#\~\//$HOME/} current=${!#} model=$(cat) path=tidemark position=0 option='' prefix='' connection=()
 
 load() { rows=$'\n'$(grep "^$path:" <<<"$model"); }
@@ -24,18 +24,19 @@ remember() {
 
 # names KIND: waits for at most one second, and asks a cluster at most every 30 seconds.
 names() {
-  local cache now asked
+  local cache now asked verb=list
   if [[ $1 == profile ]]; then
     timeout 1 "$program" profile list -o name
     return
   fi
+  if [[ $1 == mirror ]]; then verb=status; fi
   cache=$({ echo "${connection[*]}"; env | grep ^TIDEMARK_; cat "${XDG_CONFIG_HOME:-$HOME/.config}/tidemark/current-profile"; } | cksum)
   cache=${XDG_CACHE_HOME:-$HOME/.cache}/tidemark/${1}s-${cache%% *}
   printf -v now '%(%s)T' -1
   asked=$(stat -c %Y "$cache" || echo 0)
   if ((now - asked > 30)); then
     (umask 077 && mkdir -p "${cache%/*}") || return
-    timeout 1 "$program" "$1" list -o name "${connection[@]}" >"$cache.$$" || : >"$cache.$$"
+    timeout 1 "$program" "$1" "$verb" -o name "${connection[@]}" >"$cache.$$" || : >"$cache.$$"
     mv -f "$cache.$$" "$cache"
   fi
   cat "$cache"
@@ -80,6 +81,6 @@ elif [[ $current == -* ]] || ! { lookup "#$position" || lookup '#*'; }; then
 fi
 case $values in
   @file) exit 3 ;;
-  @topic | @group | @txn | @broker | @profile) names "${values#@}" </dev/null 2>/dev/null | offer ;;
+  @topic | @group | @txn | @broker | @mirror | @profile) names "${values#@}" </dev/null 2>/dev/null | offer ;;
   *) offer <<<"${values// /$'\n'}" ;;
 esac

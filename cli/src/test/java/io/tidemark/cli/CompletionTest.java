@@ -118,6 +118,7 @@ final class CompletionTest {
         "consume t --group, group list -o name",
         "group seek g --topic, topic list -o name",
         "txn abort, txn list -o name",
+        "mirror status, mirror status -o name",
         "broker drain, broker list -o name",
         "topic list --profile, profile list -o name",
         "--profile=prod consume -b h:1, topic list -o name --profile prod -b h:1"

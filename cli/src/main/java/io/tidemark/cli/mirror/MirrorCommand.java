@@ -10,9 +10,15 @@ import picocli.CommandLine.Command;
             "A link NAME copies from the source that NAME.properties in each broker's mirror.sources.dir describes."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tidemark mirror status", "  tidemark mirror status old --wait 1h"},
+        footer = {"  tidemark mirror create old --topics '.*'", "  tidemark mirror status old --wait 1h"},
         subcommands = {
+            MirrorCreate.class,
+            MirrorAdd.class,
             MirrorStatusCommand.class,
+            MirrorPause.class,
+            MirrorResume.class,
+            MirrorThrottle.class,
+            MirrorDelete.class,
             MirrorMoveGroup.class,
             MirrorVerify.class,
             MirrorPromote.class,

@@ -7,6 +7,8 @@ import io.tidemark.cli.support.Survey;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.mirror.BrokerMirrors;
+import io.tidemark.model.mirror.MirrorLink;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -33,9 +35,18 @@ record MirrorSession(ClusterOptions cluster, Admin admin, String what) {
     BrokerMirrors describe(String link) {
         BrokerMirrors found = answer(admin.mirrors().describe(link));
         if (!link.isEmpty() && !found.links().containsKey(link)) {
-            throw failure(ExitCode.FAILED, "there is no link of that name", "tidemark mirror status lists the links");
+            throw unknownLink();
         }
         return found;
+    }
+
+    /** Fails the command if there is no such link. */
+    MirrorLink link(String name) {
+        return Optional.ofNullable(describe(name).links().get(name)).orElseThrow(this::unknownLink);
+    }
+
+    private CommandFailure unknownLink() {
+        return failure(ExitCode.FAILED, "there is no link of that name", "tidemark mirror status lists the links");
     }
 
     /** Asks all live brokers at once. */

@@ -15,6 +15,8 @@ import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.tiering.format.Manifest;
 import io.tidemark.tiering.format.MetaName;
 import io.tidemark.tiering.format.TierKeys;
@@ -69,6 +71,8 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("cluster upgrade-format"),
                 new Row("topic delete kept", this::raiseFormat),
                 new Row("tier restore lost -r 1", this::storeLostTopic),
+                new Row("mirror delete old", this::createLink),
+                new Row("mirror resume old --accept-missed-tombstones"),
                 new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
                 new Row("topic apply --prune-acls -f " + topics, () -> {
                     awaitOutput("acl list -o name", "ALLOW app READ on topic kept\n");
@@ -207,6 +211,13 @@ final class ConfirmationIT extends CommandsIT {
         assertThat(ok("cluster upgrade-format --yes")).contains("from 1 to 3");
     }
 
+    private void createLink() {
+        admin.alterMirror(new MirrorChange.CreateLink(
+                        new MirrorLink("old", "other", MirrorLink.Scope.of("none"), 0, true)))
+                .join();
+        awaitOutput("mirror status -o name", "old\n");
+    }
+
     private void storeLostTopic() throws IOException {
         ok("tier init");
         TierKeys keys = new TierKeys(new TopicId(1, 1), 0);
@@ -285,6 +296,7 @@ final class ConfirmationIT extends CommandsIT {
                         admin.describeBrokers().join(),
                         admin.describeUsers().join(),
                         admin.describeQuotas().join(),
+                        admin.mirrors().describe("").join().links(),
                         Files.exists(stray()),
                         Files.exists(offsets)
                                 ? admin.groups().offsets("readers").join()

@@ -1,0 +1,65 @@
+package io.tidemark.cli.mirror;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark mirror delete}. */
+@Command(
+        name = "delete",
+        description = {
+            "Delete a link that has no mirrors left.",
+            "Promote its topics, fail over, or delete them first. The topics, and the ACLs and offsets that were copied, stay."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark mirror delete old --dry-run", "  tidemark mirror delete old --yes"})
+final class MirrorDelete implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Parameters(paramLabel = "NAME", description = "link name")
+    private String name = "";
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Override
+    public Integer call() {
+        return cluster.talk(this::delete);
+    }
+
+    private int delete(Admin admin) {
+        MirrorSession session = new MirrorSession(cluster, admin, "cannot delete link " + name);
+        MirrorLink old = session.link(name);
+        MirrorChange change = new MirrorChange.DeleteLink(name);
+        session.answer(admin.alterMirror(change, Wire.Effect.SAID));
+        if (!dryRun.isAsked()) {
+            confirmation.require(
+                    "Groups that have not moved yet will begin at the offsets that were copied last, and nothing will watch the source of link "
+                            + name + " any more.",
+                    session.what());
+            session.answer(admin.alterMirror(change));
+        }
+        JsonObject json = MirrorFormat.json(old);
+        json.addProperty("changed", !dryRun.isAsked());
+        output.output().sentence(json, name, (dryRun.isAsked() ? "would delete" : "deleted") + " link " + name);
+        return ExitCode.OK;
+    }
+}
