@@ -35,6 +35,9 @@ tidemark_store_region: ""
 tidemark_store_endpoint: ""
 # A file on this machine with aws_access_key_id and aws_secret_access_key, which ansible-vault may encrypt; or "instance" for the hosts' own role.
 tidemark_store_credentials: "{{ tidemark_secrets_dir }}/store.credentials"
+# A directory on this machine with NAME.properties for each source of a link, and the files that they name by relative paths; ansible-vault
+# may encrypt each. Empty for none. Earlier releases refuse it, so set it only after upgrading.
+tidemark_mirror_sources: ""
 # Further keys of server.properties; they win over the template's.
 tidemark_settings: {}
 # A size such as 6g. Empty: an eighth of the memory, from 4 to 8 GiB.

@@ -13,6 +13,9 @@
 - name: Install the files of the store
   ansible.builtin.import_tasks: store.yml
 
+- name: Install the files of the links' sources
+  ansible.builtin.import_tasks: mirror-sources.yml
+
 - name: Write the broker configuration
   ansible.builtin.template:
     src: "{{ item.path | basename }}.j2"
