@@ -442,6 +442,54 @@ tests:
       - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkTierOldPurge",alertstate="firing"})', exp_samples: []}
       - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTierOldPurge",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkMirrorStopped
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_mirror_partitions{link="old",state="stopped"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkMirrorStopped",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkMirrorStopped",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMirrorStalled
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="MIRROR_STALLED"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkMirrorStalled",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 63m, expr: 'count(ALERTS{alertname="TidemarkMirrorStalled",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMirrorLag
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_mirror_lag_seconds{link="old",topic="orders"}', values: 300x59 301x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkMirrorLag",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkMirrorLag",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMirrorSkipped
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_mirror_skipped_offsets{link="old",topic="orders"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkMirrorSkipped",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkMirrorSkipped",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMirrorProblem
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="MIRROR_PROBLEM"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 74m, expr: 'count(ALERTS{alertname="TidemarkMirrorProblem",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkMirrorProblem",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMirrorSourceInUse
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="MIRROR_SOURCE_IN_USE"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkMirrorSourceInUse",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkMirrorSourceInUse",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkZooKeeperDisconnected
     interval: 1m
     input_series:

@@ -477,3 +477,51 @@ groups:
         annotations:
           summary: "ZooKeeper {{ $labels.instance }} takes more than 10 ms for a write, or has a backlog."
           runbook_url: docs/runbooks.md#zookeeperslow
+
+  - name: tidemark-mirrors
+    rules:
+      - alert: TidemarkMirrorStopped
+        expr: sum by (cluster, link) (tidemark_mirror_partitions{state="stopped"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} partitions of link {{ $labels.link }} copy nothing until an operator acts."
+          runbook_url: docs/mirror-runbooks.md#tidemarkmirrorstopped
+
+      - alert: TidemarkMirrorStalled
+        expr: max by (cluster) (tidemark_health_findings{kind="MIRROR_STALLED"}) > 0
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "Mirrors have waited for their source, replicas or disk space for minutes."
+          runbook_url: docs/mirror-runbooks.md#tidemarkmirrorstalled
+
+      - alert: TidemarkMirrorLag
+        expr: max by (cluster, link) (tidemark_mirror_lag_seconds) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source."
+          runbook_url: docs/mirror-runbooks.md#tidemarkmirrorlag
+
+      - alert: TidemarkMirrorSkipped
+        expr: sum by (cluster, link) (tidemark_mirror_skipped_offsets) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "The source of link {{ $labels.link }} has deleted {{ $value }} offsets before they were copied."
+          runbook_url: docs/mirror-runbooks.md#tidemarkmirrorskipped
+
+      - alert: TidemarkMirrorProblem
+        expr: max by (cluster) (tidemark_health_findings{kind="MIRROR_PROBLEM"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A link cannot copy some topics, settings, ACLs or offsets."
+          runbook_url: docs/mirror-runbooks.md#tidemarkmirrorproblem
+
+      - alert: TidemarkMirrorSourceInUse
+        expr: max by (cluster) (tidemark_health_findings{kind="MIRROR_SOURCE_IN_USE"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "Promoted topics or moved groups still change at the source."
+          runbook_url: docs/mirror-runbooks.md#tidemarkmirrorsourceinuse

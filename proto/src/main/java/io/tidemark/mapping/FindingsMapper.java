@@ -47,6 +47,11 @@ public final class FindingsMapper {
             case TIER_UPLOAD_LAG -> FindingKind.FINDING_KIND_TIER_UPLOAD_LAG;
             case TIER_OLD_PURGE -> FindingKind.FINDING_KIND_TIER_OLD_PURGE;
             case TIER_NO_STORE -> FindingKind.FINDING_KIND_TIER_NO_STORE;
+            case MIRROR_STOPPED -> FindingKind.FINDING_KIND_MIRROR_STOPPED;
+            case MIRROR_SKIPPED -> FindingKind.FINDING_KIND_MIRROR_SKIPPED;
+            case MIRROR_STALLED -> FindingKind.FINDING_KIND_MIRROR_STALLED;
+            case MIRROR_PROBLEM -> FindingKind.FINDING_KIND_MIRROR_PROBLEM;
+            case MIRROR_SOURCE_IN_USE -> FindingKind.FINDING_KIND_MIRROR_SOURCE_IN_USE;
             case OTHER -> FindingKind.FINDING_KIND_UNSPECIFIED;
         };
     }
@@ -69,6 +74,11 @@ public final class FindingsMapper {
             case FINDING_KIND_TIER_UPLOAD_LAG -> Finding.Kind.TIER_UPLOAD_LAG;
             case FINDING_KIND_TIER_OLD_PURGE -> Finding.Kind.TIER_OLD_PURGE;
             case FINDING_KIND_TIER_NO_STORE -> Finding.Kind.TIER_NO_STORE;
+            case FINDING_KIND_MIRROR_STOPPED -> Finding.Kind.MIRROR_STOPPED;
+            case FINDING_KIND_MIRROR_SKIPPED -> Finding.Kind.MIRROR_SKIPPED;
+            case FINDING_KIND_MIRROR_STALLED -> Finding.Kind.MIRROR_STALLED;
+            case FINDING_KIND_MIRROR_PROBLEM -> Finding.Kind.MIRROR_PROBLEM;
+            case FINDING_KIND_MIRROR_SOURCE_IN_USE -> Finding.Kind.MIRROR_SOURCE_IN_USE;
             case FINDING_KIND_UNSPECIFIED, UNRECOGNIZED -> Finding.Kind.OTHER;
         };
     }

@@ -3,7 +3,7 @@ package io.tidemark.model;
 /**
  * Something wrong that a broker knows and that the cluster's metadata does not show.
  *
- * @param subject a partition as {@code topic/number}, a topic, the name of a limit or a listener, or empty for the broker itself
+ * @param subject a partition as {@code topic/number}, a topic, the name of a limit, a listener or a link, or empty for the broker itself
  * @param text the cause and what to do, for people
  */
 public record Finding(Kind kind, String subject, String text) {
@@ -42,6 +42,16 @@ public record Finding(Kind kind, String subject, String text) {
         /** The objects of a deleted topic are still in the store after an hour. */
         TIER_OLD_PURGE,
         /** A broker has replicas of tiered partitions, but no store. */
-        TIER_NO_STORE
+        TIER_NO_STORE,
+        /** A mirror copies nothing until an operator acts. */
+        MIRROR_STOPPED,
+        /** A mirror lacks records that its source deleted before they were copied. */
+        MIRROR_SKIPPED,
+        /** A mirror is minutes behind, and waits for its source, replicas or disk space. */
+        MIRROR_STALLED,
+        /** A link cannot copy some topics, settings, ACLs or offsets. */
+        MIRROR_PROBLEM,
+        /** Promoted topics or moved groups still change at the source. */
+        MIRROR_SOURCE_IN_USE
     }
 }

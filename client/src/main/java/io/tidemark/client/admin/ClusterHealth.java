@@ -5,6 +5,7 @@ import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.Finding;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,9 @@ import java.util.TreeSet;
  * @param warnings what an operator should fix, but which does no harm yet and so does not stop a rolling upgrade
  */
 public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> problems, List<Problem> warnings) {
+    /** Warnings: a restart makes none of them worse, may be what corrects a source's file, and must be possible while a source is down. */
+    private static final Set<Kind> OF_LINKS = EnumSet.range(Kind.MIRROR_STOPPED, Kind.MIRROR_SOURCE_IN_USE);
+
     public ClusterHealth {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         problems = List.copyOf(problems);
@@ -103,7 +107,17 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: the objects of a deleted topic are still in the store after an hour. */
         TIER_OLD_PURGE,
         /** A warning, so that a rolling restart can correct it: a broker has replicas of tiered partitions, but no store. */
-        TIER_NO_STORE
+        TIER_NO_STORE,
+        /** A warning: a mirror copies nothing until an operator acts. */
+        MIRROR_STOPPED,
+        /** A warning: a mirror lacks records that its source deleted before they were copied. */
+        MIRROR_SKIPPED,
+        /** A warning: a mirror is minutes behind, and waits for its source, replicas or disk space. */
+        MIRROR_STALLED,
+        /** A warning: a link cannot copy some topics, settings, ACLs or offsets. */
+        MIRROR_PROBLEM,
+        /** A warning: promoted topics or moved groups still change at the source. */
+        MIRROR_SOURCE_IN_USE
     }
 
     /**
@@ -154,6 +168,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.TIER_UPLOAD_LAG
                     || problem.kind() == Kind.TIER_OLD_PURGE
                     || problem.kind() == Kind.TIER_NO_STORE
+                    || OF_LINKS.contains(problem.kind())
                     || problem.kind() == Kind.OTHER;
             (isWarning ? warned : all).add(problem);
         }

@@ -49,6 +49,11 @@ final class ReportedProblems {
             case TIER_UPLOAD_LAG -> ClusterHealth.Kind.TIER_UPLOAD_LAG;
             case TIER_OLD_PURGE -> ClusterHealth.Kind.TIER_OLD_PURGE;
             case TIER_NO_STORE -> ClusterHealth.Kind.TIER_NO_STORE;
+            case MIRROR_STOPPED -> ClusterHealth.Kind.MIRROR_STOPPED;
+            case MIRROR_SKIPPED -> ClusterHealth.Kind.MIRROR_SKIPPED;
+            case MIRROR_STALLED -> ClusterHealth.Kind.MIRROR_STALLED;
+            case MIRROR_PROBLEM -> ClusterHealth.Kind.MIRROR_PROBLEM;
+            case MIRROR_SOURCE_IN_USE -> ClusterHealth.Kind.MIRROR_SOURCE_IN_USE;
             case OTHER -> ClusterHealth.Kind.OTHER;
         };
     }

@@ -45,10 +45,7 @@ final class LinkCopier {
         this.throttle = throttle;
         this.source = new SourceCluster(
                 environment.sources(), name, clusterId, loop, settings().times().timeout());
-        this.fetchedBytes = Counter.builder("tidemark.mirror.fetched.bytes")
-                .description("Bytes of batches that this broker has fetched from the link's source")
-                .tag("link", name)
-                .register(environment.registry());
+        this.fetchedBytes = MirroredReplicas.fetchedBytes(environment.registry(), name);
     }
 
     /** Whether it still has the source of that link. */

@@ -1,5 +1,7 @@
 package io.tidemark.mirror.copy;
 
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.mirror.MirrorStatus;
 import io.tidemark.replication.partition.Partition;
@@ -16,6 +18,9 @@ public final class MirroredReplicas implements AutoCloseable {
     /** Begins the names of the lanes' loops. */
     public static final String LOOP = "tidemark-mirror";
 
+    /** The name of {@link #fetchedBytes}. */
+    public static final String FETCHED_BYTES = "tidemark.mirror.fetched.bytes";
+
     private final CopyEnvironment environment;
     private final int brokerId;
     private final Map<String, Throttle> throttles = new ConcurrentHashMap<>();
@@ -27,6 +32,14 @@ public final class MirroredReplicas implements AutoCloseable {
     public MirroredReplicas(CopyEnvironment environment, int brokerId) {
         this.environment = environment;
         this.brokerId = brokerId;
+    }
+
+    /** The link's counter, which is registered if it is new. */
+    public static Counter fetchedBytes(MeterRegistry registry, String link) {
+        return Counter.builder(FETCHED_BYTES)
+                .description("bytes of batches that this broker has fetched from the link's source")
+                .tag("link", link)
+                .register(registry);
     }
 
     /** The replica's role may have changed. A leadership that has ended does nothing more, and the next tick drops it. */

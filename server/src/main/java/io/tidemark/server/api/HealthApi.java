@@ -15,7 +15,10 @@ public final class HealthApi {
             Finding.Kind.TIER_FENCED, "a tier is fenced",
             Finding.Kind.TIER_WAITING, "a partition waits for its tier",
             Finding.Kind.TIER_UPLOAD_LAG, "uploads lag",
-            Finding.Kind.TIER_OLD_PURGE, "a purge is overdue");
+            Finding.Kind.TIER_OLD_PURGE, "a purge is overdue",
+            Finding.Kind.MIRROR_STOPPED, "a mirror is stopped",
+            Finding.Kind.MIRROR_SKIPPED, "a mirror has skipped offsets",
+            Finding.Kind.MIRROR_STALLED, "a mirror is stalled");
 
     private final Supplier<List<Finding>> findings;
 

@@ -117,6 +117,7 @@ final class Listeners {
         kafka = new KafkaEndpoint(host, components);
         jvmMeters = runtime.isEmbedded() ? null : new JvmMeters(runtime.registry());
         ClientMeters.register(runtime.registry(), runtime.scheduler(), budgets.throttling());
+        mirrors.meters().refreshOn(runtime.scheduler());
         sampleBackpressure(runtime, "clients", clients);
         sampleBackpressure(runtime, "peers", components.peers().context());
         http = runtime.isEmbedded()

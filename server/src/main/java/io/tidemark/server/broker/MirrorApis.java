@@ -4,6 +4,7 @@ import io.tidemark.server.api.CutoverApi;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.MirrorApi;
 import io.tidemark.server.api.MirrorGroupApi;
+import io.tidemark.server.metrics.MirrorMeters;
 import java.util.concurrent.Executor;
 
 /** Builds the part of the request layer that is about links. Served over gRPC only. Accessors are thread-safe. */
@@ -11,11 +12,18 @@ public final class MirrorApis {
     private final MirrorApi links;
     private final MirrorGroupApi groups;
     private final CutoverApi cutover;
+    private final MirrorMeters meters;
 
     MirrorApis(BrokerContext context, BrokerAssembly broker, FetchApi fetches, Executor describer) {
         Mirroring mirroring = broker.mirroring();
         groups = new MirrorGroupApi(
                 context.config().brokerId(), broker.groups(), mirroring.groups()::move, broker::forgetOffsets);
+        new MirrorHealth(mirroring, context.environment().clock()).addTo(context.health());
+        meters = new MirrorMeters(
+                context.environment().registry(),
+                () -> context.metadata().view().links().keySet(),
+                mirroring.replicas()::statuses,
+                mirroring.problems());
         links = new MirrorApi(
                 context.config().brokerId(),
                 context.metadata()::view,
@@ -33,6 +41,10 @@ public final class MirrorApis {
 
     public MirrorGroupApi groups() {
         return groups;
+    }
+
+    public MirrorMeters meters() {
+        return meters;
     }
 
     public MirrorApi links() {

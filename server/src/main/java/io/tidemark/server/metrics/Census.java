@@ -65,7 +65,8 @@ final class Census {
         PartitionView view = replica.view();
         long stableOffset = view.lastStableOffsetFrom(replica.tier().logStartOffset());
         maxStableOffsetLag = Math.max(maxStableOffsetLag, view.highWatermark() - stableOffset);
-        if (stableOffset < view.highWatermark()) {
+        // A mirror's transactions end by the markers that it copies, and nobody can abort them here.
+        if (stableOffset < view.highWatermark() && !state.mirror().isMirror()) {
             heldBackStableOffsets.put(replica.partition(), stableOffset);
         }
         int inSync = state.isr().size();

@@ -16,6 +16,7 @@ import io.tidemark.core.log.ScrubPoint;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ClusterUpdate;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +143,20 @@ final class BrokerMetersTest {
         clock.advance(Duration.ofSeconds(90));
 
         assertThat(value("tidemark_replica_stable_offset_stalled_seconds")).isEqualTo(90);
+    }
+
+    @Test
+    void shouldNotCountTheOpenTransactionOfAMirrorAsAStall() {
+        told(States.partition(0, 1, 1, 1, 2));
+        openTransaction(replicas.get(0), 3);
+        replicas.get(0)
+                .become(States.partition(0, 1, 2, 1, 2).withMirror(MirrorState.copying("old", new UUID(0, 0), 0)), 0);
+        meters.refresh();
+
+        clock.advance(Duration.ofSeconds(90));
+
+        assertThat(value("tidemark_replica_stable_offset_lag_max")).isEqualTo(3);
+        assertThat(value("tidemark_replica_stable_offset_stalled_seconds")).isZero();
     }
 
     private static void openTransaction(Partition leader, int records) {

@@ -13,6 +13,8 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.server.boot.Broker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +32,7 @@ import picocli.CommandLine;
 /** Alerts, dashboards and runbooks against real brokers, a real ZooKeeper and the command line. */
 final class MonitoringIT extends CommandsIT {
     private static final Path MONITORING = Path.of("../deploy/src/main/dist/share/monitoring");
-    private static final Path RUNBOOKS = Path.of("../docs/runbooks.md");
+    private static final List<String> RUNBOOKS = List.of("docs/runbooks.md", "docs/mirror-runbooks.md");
 
     /** A name that no parenthesis follows, and its matchers. */
     private static final Pattern SELECTOR = Pattern.compile("\\b([a-z_]\\w*+)(?!\\()(\\{[^}]*}|)");
@@ -55,13 +57,19 @@ final class MonitoringIT extends CommandsIT {
 
     @Test
     void shouldQueryOnlySeriesThatAreServed(@TempDir Path directory) throws Exception {
+        admin.alterMirror(
+                        new MirrorChange.CreateLink(new MirrorLink("old", "other", MirrorLink.Scope.of(".*"), 0, true)))
+                .join();
         ok("topic create written --replica-assignment 1:2");
         write("written", 0, 1);
         commit("readers", "written", 0);
         String lag = groupMetricsDuringATransaction("readers", new TopicPartition("written", 0));
         // The collector's series begin with its first pause.
         System.gc();
-        String page = patiently().until(() -> brokers.metrics(1), text -> text.contains("jvm_gc_pause"));
+        String page = patiently()
+                .until(
+                        () -> brokers.metrics(1),
+                        text -> text.contains("jvm_gc_pause") && text.contains("tidemark_mirror_skipped"));
         List<String> served = (page + lag + zooKeeperAndTlsMetrics(directory) + "up 1")
                 .lines()
                 .toList();
@@ -83,11 +91,17 @@ final class MonitoringIT extends CommandsIT {
         String rules = Files.readString(MONITORING.resolve("alerts.yml"));
         List<String> alerts = all("- alert: (\\w+)", rules);
 
-        assertThat(all("\n## (\\w+)", Files.readString(RUNBOOKS))).isNotEmpty().isEqualTo(alerts);
-        assertThat(all("runbook_url: docs/runbooks.md#(\\w+)", rules))
-                .isEqualTo(alerts.stream()
-                        .map(name -> name.toLowerCase(Locale.ROOT))
-                        .toList());
+        List<String> sections = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
+        for (String page : RUNBOOKS) {
+            for (String name : all("\n## (\\w+)", Files.readString(Path.of("..", page)))) {
+                sections.add(name);
+                addresses.add(page + "#" + name.toLowerCase(Locale.ROOT));
+            }
+        }
+
+        assertThat(sections).isNotEmpty().isEqualTo(alerts);
+        assertThat(all("runbook_url: (\\S+)", rules)).isEqualTo(addresses);
         assertThat(all("alertname=\"(\\w+)", Files.readString(MONITORING.resolve("alerts.test.yml"))))
                 .containsAll(alerts);
     }
@@ -96,9 +110,11 @@ final class MonitoringIT extends CommandsIT {
     void shouldAdviseOnlyCommandsThatExist() throws IOException {
         CommandLine line = io.tidemark.cli.Tidemark.commandLine();
 
-        assertThat(all("`tidemark ([^`]+)`", Files.readString(RUNBOOKS)))
-                .isNotEmpty()
-                .allSatisfy(command -> line.parseArgs(command.split(" ", -1)));
+        for (String page : RUNBOOKS) {
+            assertThat(all("`tidemark ([^`]+)`", Files.readString(Path.of("..", page))))
+                    .isNotEmpty()
+                    .allSatisfy(command -> line.parseArgs(command.split(" ", -1)));
+        }
     }
 
     @Test

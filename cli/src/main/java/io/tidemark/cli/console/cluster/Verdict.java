@@ -149,8 +149,14 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case TIER_STORE_FAILING, TIER_STORE_UNINITIALIZED, TIER_NO_STORE -> ofTier("Tiered storage unavailable");
             case TIER_STUCK, TIER_FENCED, TIER_WAITING -> ofTier("Tier out of service");
             case TIER_UPLOAD_LAG, TIER_OLD_PURGE -> ofTier("Tiered storage behind");
+            case MIRROR_STOPPED, MIRROR_STALLED, MIRROR_SKIPPED, MIRROR_PROBLEM -> ofLink("Mirror incomplete");
+            case MIRROR_SOURCE_IN_USE -> ofLink("Source still in use");
             case OTHER -> new Advice("Reported by a newer broker", "", "");
         };
+    }
+
+    private static Advice ofLink(String heading) {
+        return new Advice(heading, "See Mirrors, or the state of each partition:", "tidemark mirror status");
     }
 
     private static Advice ofTier(String heading) {

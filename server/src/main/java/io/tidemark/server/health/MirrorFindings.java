@@ -1,0 +1,104 @@
+package io.tidemark.server.health;
+
+import io.tidemark.mirror.LinkProblems;
+import io.tidemark.model.Finding;
+import io.tidemark.model.mirror.MirrorStatus;
+import io.tidemark.model.mirror.MirrorStatus.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** What is wrong with mirrors and links: one finding of a kind for each topic or link. Pure. */
+public final class MirrorFindings {
+    /** Longer than an election, or a restart of one broker of the source. */
+    static final Duration STALLED = Duration.ofMinutes(2);
+
+    /** All that {@link #of} returns. */
+    public static final List<Finding.Kind> KINDS = List.of(
+            Finding.Kind.MIRROR_STOPPED,
+            Finding.Kind.MIRROR_SKIPPED,
+            Finding.Kind.MIRROR_STALLED,
+            Finding.Kind.MIRROR_PROBLEM,
+            Finding.Kind.MIRROR_SOURCE_IN_USE);
+
+    private MirrorFindings() {}
+
+    /** A finding about a link names no topic or group, since whoever reads it may not describe them. */
+    public static List<Finding> of(List<MirrorStatus> statuses, List<LinkProblems.Problem> problems) {
+        List<Finding> found = new ArrayList<>();
+        found.addAll(ofTopics(
+                Finding.Kind.MIRROR_STOPPED,
+                statuses,
+                each -> each.state() == State.STOPPED,
+                first -> "is stopped: " + first.reason()));
+        found.addAll(ofTopics(
+                Finding.Kind.MIRROR_SKIPPED,
+                statuses,
+                each -> each.skippedOffsets() > 0,
+                first -> "lacks " + first.skippedOffsets()
+                        + " offsets that the source deleted before they were copied"));
+        found.addAll(ofTopics(
+                Finding.Kind.MIRROR_STALLED,
+                statuses,
+                each -> (each.state() == State.WAITING || each.state() == State.RESETTING)
+                        && each.age().compareTo(STALLED) > 0,
+                first -> "is over " + STALLED.toMinutes() + " minutes behind, and waits: " + first.reason()));
+        found.addAll(ofLinks(
+                Finding.Kind.MIRROR_PROBLEM,
+                problems,
+                each -> !isAboutUse(each),
+                "cannot copy some topics, settings, ACLs or offsets"));
+        found.addAll(ofLinks(
+                Finding.Kind.MIRROR_SOURCE_IN_USE,
+                problems,
+                MirrorFindings::isAboutUse,
+                "has promoted topics or moved groups that clients still change at the source"));
+        return found;
+    }
+
+    private static boolean isAboutUse(LinkProblems.Problem problem) {
+        return problem.kind() == LinkProblems.Kind.PROMOTED_TOPIC || problem.kind() == LinkProblems.Kind.MOVED_GROUP;
+    }
+
+    private static List<Finding> ofTopics(
+            Finding.Kind kind,
+            List<MirrorStatus> statuses,
+            Predicate<MirrorStatus> isFound,
+            Function<MirrorStatus, String> what) {
+        List<Finding> found = new ArrayList<>();
+        statuses.stream()
+                .filter(isFound)
+                .collect(Collectors.groupingBy(each -> each.partition().topic(), TreeMap::new, Collectors.toList()))
+                .forEach((topic, all) -> {
+                    MirrorStatus first = all.get(0);
+                    String others = all.size() == 1 ? "" : " (one of " + all.size() + " on this broker)";
+                    found.add(new Finding(
+                            kind,
+                            topic,
+                            "the mirror " + topic + "/" + first.partition().partition() + others + " "
+                                    + what.apply(first) + advice(first.link())));
+                });
+        return found;
+    }
+
+    private static List<Finding> ofLinks(
+            Finding.Kind kind,
+            List<LinkProblems.Problem> problems,
+            Predicate<LinkProblems.Problem> isFound,
+            String what) {
+        return problems.stream()
+                .filter(isFound)
+                .map(LinkProblems.Problem::link)
+                .distinct()
+                .map(link -> new Finding(kind, link, "link " + link + " " + what + advice(link)))
+                .toList();
+    }
+
+    private static String advice(String link) {
+        return "; see tidemark mirror status " + link;
+    }
+}
