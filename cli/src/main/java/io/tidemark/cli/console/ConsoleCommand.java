@@ -6,6 +6,7 @@ import io.tidemark.cli.console.change.CommandRunner;
 import io.tidemark.cli.console.clients.ClientPage;
 import io.tidemark.cli.console.cluster.ClusterPage;
 import io.tidemark.cli.console.groups.GroupPages;
+import io.tidemark.cli.console.mirrors.MirrorPage;
 import io.tidemark.cli.console.moves.MovePages;
 import io.tidemark.cli.console.records.RecordPages;
 import io.tidemark.cli.console.sample.Bootstrap;
@@ -132,6 +133,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         RecordPages.addTo(context);
         GroupPages.addTo(context);
         TransactionPage.addTo(context);
+        MirrorPage.addTo(context);
         ClientPage.addTo(context);
         MovePages.addTo(context);
     }

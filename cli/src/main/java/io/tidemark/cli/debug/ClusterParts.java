@@ -9,6 +9,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.model.BrokerUsage;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.mirror.BrokerMirrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -51,6 +52,9 @@ final class ClusterParts {
                 json("acls.jsonl", () -> admin.describeAcls().get().acls()),
                 json("quotas.jsonl", () -> unlessOlder(admin.describeQuotas())),
                 json("reassignments.jsonl", () -> admin.listReassignments().get()),
+                json(
+                        "mirrors.jsonl",
+                        () -> unlessOlder(admin.mirrors().describe("").thenApply(ClusterParts::agreed))),
                 json("health.jsonl", this::health),
                 new Part("groups.jsonl", this::groups)));
         for (Metadata.Broker broker : metadata.brokers().values()) {
@@ -59,6 +63,9 @@ final class ClusterParts {
                     path(broker, "settings.jsonl"),
                     () -> admin.describeConfigs(at).get()));
             parts.add(json(path(broker, "log-dirs.jsonl"), () -> logDirectories(at)));
+            parts.add(json(
+                    path(broker, "mirrors.jsonl"),
+                    () -> unlessOlder(admin.mirrors().describeLocal(at, "").thenApply(ClusterParts::local))));
             parts.add(json(
                     path(broker, "clients.jsonl"),
                     () -> unlessOlder(admin.describeUsage(at).thenApply(BrokerUsage::clients))));
@@ -84,6 +91,19 @@ final class ClusterParts {
             }
             throw e;
         }
+    }
+
+    private static List<Object> agreed(BrokerMirrors mirrors) {
+        List<Object> lines = new ArrayList<>(mirrors.links().values());
+        mirrors.partitions()
+                .forEach((name, each) -> lines.add(new TreeMap<>(Map.of("partition", name, "mirror", each))));
+        return lines;
+    }
+
+    private static List<Object> local(BrokerMirrors mirrors) {
+        List<Object> lines = new ArrayList<>(mirrors.statuses());
+        lines.addAll(mirrors.problems());
+        return lines;
     }
 
     private static Metadata withoutTopics(Metadata all) {

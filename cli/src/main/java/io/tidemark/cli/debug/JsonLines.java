@@ -10,6 +10,7 @@ import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class JsonLines {
                 .disableHtmlEscaping()
                 .registerTypeAdapter(Optional.class, optional)
                 .registerTypeAdapter(ConfigEntry.class, setting);
-        List.of(String.class, Endpoint.class, TopicPartition.class, TopicId.class, DailyWindow.class)
+        List.of(String.class, Endpoint.class, TopicPartition.class, TopicId.class, DailyWindow.class, Duration.class)
                 .forEach(type -> builder.registerTypeAdapter(type, text));
         return builder.create();
     }

@@ -10,6 +10,7 @@ import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.TopicNames;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,12 +73,13 @@ public final class TopicCommand {
         @Override
         public Integer call() {
             Metadata metadata = cluster.ask("cannot list topics", admin -> admin.describeCluster());
-            output.output()
-                    .list(
-                            LISTING,
-                            metadata.topics().values().stream()
-                                    .filter(topic -> internal || !TopicNames.isInternal(topic.name()))
-                                    .toList());
+            List<Metadata.Topic> topics = metadata.topics().values().stream()
+                    .filter(topic -> internal || !TopicNames.isInternal(topic.name()))
+                    .toList();
+            Listing<Metadata.Topic> listing = topics.stream().anyMatch(Metadata.Topic::isMirror)
+                    ? LISTING.text("MIRROR OF", topic -> topic.isMirror() ? topic.mirrorLink() : "-")
+                    : LISTING;
+            output.output().list(listing, topics);
             return ExitCode.OK;
         }
 
@@ -87,6 +89,9 @@ public final class TopicCommand {
             json.addProperty("topicId", topic.topicId());
             json.addProperty("partitions", topic.partitions().size());
             json.addProperty("replicationFactor", TopicDescribe.replicationFactor(topic));
+            if (topic.isMirror()) {
+                json.addProperty("mirrorLink", topic.mirrorLink());
+            }
             return json;
         }
     }

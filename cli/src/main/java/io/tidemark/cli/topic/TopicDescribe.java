@@ -52,6 +52,9 @@ public final class TopicDescribe implements Callable<Integer> {
         }
         List<String> head = new ArrayList<>();
         head.add("topic " + topic.name() + ", id " + topic.topicId());
+        if (topic.isMirror()) {
+            head.add("a mirror, which takes no writes; see tidemark mirror status " + topic.mirrorLink());
+        }
         topic.configs().forEach((key, value) -> head.add("  " + key + "=" + value));
         Output out = output.output();
         JsonObject json = json(topic);
@@ -68,7 +71,8 @@ public final class TopicDescribe implements Callable<Integer> {
     private int showHealth(Metadata.Topic topic) {
         SortedMap<Integer, Metadata.Partition> troubled = new TreeMap<>(topic.partitions());
         troubled.values().removeIf(each -> !PartitionState.of(each).isProblem());
-        JsonObject json = json(new Metadata.Topic(name, topic.error(), topic.topicId(), topic.configs(), troubled));
+        JsonObject json = json(new Metadata.Topic(
+                name, topic.error(), topic.topicId(), topic.configs(), troubled, topic.mirrorLink()));
         json.addProperty("healthy", troubled.isEmpty());
         String head = "topic " + name + ": " + troubled.size() + " of "
                 + topic.partitions().size() + " partitions unhealthy";
@@ -117,6 +121,9 @@ public final class TopicDescribe implements Callable<Integer> {
         JsonObject json = new JsonObject();
         json.addProperty("name", topic.name());
         json.addProperty("topicId", topic.topicId());
+        if (topic.isMirror()) {
+            json.addProperty("mirrorLink", topic.mirrorLink());
+        }
         json.add("configs", configs);
         json.add("partitions", partitions);
         return json;

@@ -93,13 +93,29 @@ public record Metadata(
      * A topic.
      *
      * @param error NONE, UNKNOWN_TOPIC_OR_PARTITION or AUTHORIZATION_FAILED; with an error, only the name is set
+     * @param mirrorLink the link that it is a mirror of, so that it takes no writes; else empty
      */
     public record Topic(
             String name,
             ErrorCode error,
             String topicId,
             SortedMap<String, String> configs,
-            SortedMap<Integer, Partition> partitions) {
+            SortedMap<Integer, Partition> partitions,
+            String mirrorLink) {
+        /** One that is no mirror. */
+        public Topic(
+                String name,
+                ErrorCode error,
+                String topicId,
+                SortedMap<String, String> configs,
+                SortedMap<Integer, Partition> partitions) {
+            this(name, error, topicId, configs, partitions, "");
+        }
+
+        public boolean isMirror() {
+            return !mirrorLink.isEmpty();
+        }
+
         /** Whether the topic has {@code remote.storage.enable=true}. */
         public boolean isTiered() {
             return Boolean.parseBoolean(

@@ -207,7 +207,8 @@ final class WireMapper {
                 error(topic.getError()),
                 topic.getTopicId(),
                 new TreeMap<>(topic.getConfigsMap()),
-                partitions);
+                partitions,
+                topic.getMirrorLink());
     }
 
     private static io.tidemark.wire.v1.Acks acks(Acks acks) {

@@ -6,6 +6,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.dev.LocalCluster;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.systemtests.CommandLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -293,6 +297,10 @@ final class ConsoleIT {
             // As in quota list, the id is quoted.
             awaitText("#quotas", SHOWN.replace("\"", "\\\"") + "quota");
             rules.check();
+            createLink("<i>{{title}}");
+            open("mirrors");
+            awaitText("#links", "from cluster <i>{{title}}");
+            rules.check();
             open("transactions");
             awaitAsText("#transactions", "txn");
             open("groups");
@@ -439,6 +447,14 @@ final class ConsoleIT {
 
     private static void commit(KafkaConsumer<String, String> consumer, String topic, long offset) {
         consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)));
+    }
+
+    /** Paused, so that it asks no source. */
+    private void createLink(String sourceClusterId) {
+        MirrorLink link = new MirrorLink("old", sourceClusterId, MirrorLink.Scope.of(".*"), 0, true);
+        try (Admin admin = Tidemark.builder().bootstrap(cluster.bootstrap()).admin()) {
+            admin.alterMirror(new MirrorChange.CreateLink(link)).join();
+        }
     }
 
     private void open(String page) {

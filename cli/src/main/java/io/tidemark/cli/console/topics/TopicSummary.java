@@ -49,6 +49,11 @@ record TopicSummary(Metadata.Topic topic, PartitionState state, Storage storage)
         return TopicNames.isInternal(name());
     }
 
+    /** Empty unless it is a mirror. */
+    String mirrorLink() {
+        return topic.mirrorLink();
+    }
+
     Status status() {
         return States.status(state);
     }

@@ -8,7 +8,8 @@ public enum Section {
     GROUPS("Groups", "groups"),
     TRANSACTIONS("Transactions", "transactions"),
     CLIENTS("Clients", "clients"),
-    MOVES("Moves", "moves");
+    MOVES("Moves", "moves"),
+    MIRRORS("Mirrors", "mirrors");
 
     private final String label;
     private final String path;

@@ -4,6 +4,7 @@ import io.tidemark.mapping.CapacityMapper;
 import io.tidemark.mapping.ListenersMapper;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.api.ClusterMetadata;
@@ -54,6 +55,11 @@ public final class MetadataMapper {
                 .setTopicId(topic.id().toString())
                 .putAllConfigs(topic.configs());
         topic.partitions().values().forEach(partition -> wire.addPartitions(toWire(partition)));
+        topic.partitions().values().stream()
+                .map(PartitionState::mirror)
+                .filter(MirrorState::isMirror)
+                .findFirst()
+                .ifPresent(mirror -> wire.setMirrorLink(mirror.link()));
         return wire.build();
     }
 

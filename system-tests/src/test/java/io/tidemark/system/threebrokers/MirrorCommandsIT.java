@@ -1,0 +1,210 @@
+package io.tidemark.system.threebrokers;
+
+import static io.tidemark.system.threebrokers.ThreeBrokersIT.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Wire;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
+import io.tidemark.model.mirror.MirrorLink;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The commands that set up and watch links, and mirrors in the other commands. The source is a second cluster. */
+final class MirrorCommandsIT extends CommandsIT {
+    private static final String KAFKA_LISTENER = "kafka://127.0.0.1:0";
+
+    private Path directory;
+    private ThreeBrokers source;
+    private Admin sourceAdmin;
+
+    @Override
+    ThreeBrokers newCluster(Path root) throws Exception {
+        directory = root;
+        Path files = Files.createDirectory(root.resolve("sources"));
+        return new ThreeBrokers(
+                Files.createDirectory(root.resolve("here")),
+                Map.of(
+                        "mirror.sources.dir",
+                        files.toString(),
+                        "kafka.listeners",
+                        KAFKA_LISTENER,
+                        "offsets.topic.num.partitions",
+                        "1"));
+    }
+
+    @BeforeAll
+    void startSource() throws Exception {
+        source = new ThreeBrokers(
+                Files.createDirectory(directory.resolve("source")),
+                Map.of("kafka.listeners", KAFKA_LISTENER, "offsets.topic.num.partitions", "1"));
+        sourceAdmin = Tidemark.admin(new Admin.Settings(source.bootstrap(), ThreeBrokersIT.PATIENCE));
+        patiently()
+                .until(() -> sourceAdmin.describeLiveBrokers().get().brokers().size() == 3);
+    }
+
+    @AfterAll
+    void stopSource() {
+        sourceAdmin.close();
+        source.close();
+    }
+
+    private void writeFile(String link, Admin of) throws IOException {
+        Endpoint kafka = of.describeLiveBrokers()
+                .join()
+                .brokers()
+                .get(1)
+                .kafkaListeners()
+                .values()
+                .iterator()
+                .next();
+        Files.writeString(directory.resolve("sources/" + link + ".properties"), "bootstrap.servers=" + kafka);
+    }
+
+    private void writeAtSource(String topic) {
+        try (Producer producer = Tidemark.producer(ProducerConfig.of(source.bootstrap()))) {
+            producer.send(new ProducerRecord(topic, 0, beginMs, null, ByteBuffer.allocate(1), List.of()))
+                    .join();
+        }
+    }
+
+    private void assertFails(String command, int code, String... messages) {
+        Result result = run(command);
+        assertThat(result.code()).as("%s: %s", command, result).isEqualTo(code);
+        assertThat(result.err()).contains(messages);
+    }
+
+    private String metrics() throws IOException {
+        return brokers.metrics(1) + brokers.metrics(2) + brokers.metrics(3);
+    }
+
+    @Test
+    void shouldCreateALinkAndShowItsTopics() throws Exception {
+        writeFile("old", sourceAdmin);
+        for (String topic : List.of("a-orders", "a-taken", "a-test", "later")) {
+            source.createTopic(topic, 2, Map.of());
+        }
+        ok("topic create a-taken");
+        writeAtSource("a-orders");
+        String create = "mirror create old --topics a-.* --exclude .*test -r 2 --throttle 10MB";
+
+        assertThat(ok(create + " --dry-run"))
+                .contains("would create link old", "a-orders", "another topic here has the name")
+                .doesNotContain("a-test ");
+        assertFails("mirror status old", ExitCode.FAILED, "no link of that name");
+        assertThat(ok(create)).contains("created link old", "the topics exist");
+
+        assertThat(ok("mirror status old --wait 30s -o json"))
+                .contains("\"highWatermark\":1,\"sourceEndOffset\":1,\"lagOffsets\":0");
+        assertThat(ok(create + " -o json")).contains("\"changed\":false", "already-linked");
+        assertFails("mirror create old --topics other", ExitCode.FAILED, "exists with other settings");
+        assertThat(ok("mirror add old --topics later")).contains("later").doesNotContain("a-orders");
+        patiently()
+                .untilAsserted(() -> assertThat(ok("topic list").replaceAll(" +", " "))
+                        .contains("a-orders 2 2 old", "later 2 2 old")
+                        .containsPattern("a-taken .* -\n"));
+        assertThat(ok("topic describe a-orders -o json")).contains("\"mirrorLink\":\"old\"");
+        assertThat(ok("topic describe a-taken -o json")).doesNotContain("mirror");
+        assertThat(ok("mirror status old")).containsPattern("\ntopic +a-taken");
+        patiently().untilAsserted(() -> assertThat(ok("cluster health")).contains("link old cannot copy"));
+        assertFails("mirror delete old --yes", ExitCode.FAILED, "still has mirrors");
+
+        Path zip = directory.resolve("bundle.zip");
+        ok("debug bundle --interval 0s -f " + zip);
+        try (ZipFile bundle = new ZipFile(zip.toFile())) {
+            assertThat(bundle.stream().filter(entry -> entry.getName().endsWith("mirrors.jsonl")))
+                    .hasSize(4)
+                    .anySatisfy(entry -> assertThat(bundle.getInputStream(entry))
+                            .asString(StandardCharsets.UTF_8)
+                            .contains("\"sourceEndOffset\":1"));
+        }
+    }
+
+    @Test
+    void shouldRefuseWhatCannotBecomeALink() throws IOException {
+        writeFile("self", admin);
+        writeFile("fine", sourceAdmin);
+
+        assertFails("mirror create self --topics .*", ExitCode.REFUSED, "this cluster itself");
+        assertFails("mirror create absent --topics .*", ExitCode.FAILED, "absent.properties", "SOURCE_FAILED");
+        assertFails("mirror create ../fine --topics .*", ExitCode.USAGE, "name");
+        assertFails("mirror create fine --topics *", ExitCode.FAILED, "RE2");
+        assertFails("mirror create fine --topics x --groups g --no-groups", ExitCode.USAGE, "--no-groups");
+        assertFails("mirror create fine --topics x -c no.such.key=1", ExitCode.FAILED, "no.such.key");
+        assertThat(run("mirror create fine --topics x --dry-run").err()).contains("no topic of the source matches");
+        assertThat(ok("mirror status -o name")).doesNotContain("self", "absent", "fine");
+    }
+
+    @Test
+    void shouldChangeAndDeleteALinkWithoutItsSource() {
+        admin.alterMirror(new MirrorChange.CreateLink(
+                        new MirrorLink("gone", "other", MirrorLink.Scope.of("x"), 0, false)))
+                .join();
+        patiently().until(() -> ok("mirror status -o name").contains("gone"));
+
+        ok("mirror pause gone");
+        ok("mirror throttle gone 8Mbit");
+        ok("mirror add gone --exclude y");
+        patiently()
+                .untilAsserted(() -> assertThat(ok("mirror status gone"))
+                        .contains("paused, throttled to 1.0 MB/s", "'x' except 'y'"));
+        assertFails("mirror resume gone nothing", ExitCode.FAILED, "not one of its mirrors");
+        assertThat(ok("mirror resume gone")).isEqualTo("resumed link gone\n");
+        ok("mirror delete gone --yes");
+
+        patiently().until(() -> !ok("mirror status -o name").contains("gone"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReportAPauseSkippedOffsetsAndAStop() throws Exception {
+        writeFile("trouble", sourceAdmin);
+        source.createTopic("b", 1, Map.of());
+        writeAtSource("b");
+        ok("mirror create trouble --topics b");
+        ok("mirror status trouble --wait 30s");
+
+        ok("mirror pause trouble");
+        patiently().until(() -> metrics().contains("tidemark_mirror_partitions{link=\"trouble\",state=\"paused\"} 1"));
+        assertFails("mirror status trouble --wait 30s", ExitCode.CHECK_FAILED, "paused");
+        for (int i = 0; i < 3; i++) {
+            writeAtSource("b");
+        }
+        sourceAdmin.deleteRecords(new TopicPartition("b", 0), 4).join();
+        ok("mirror resume trouble");
+        patiently().until(() -> metrics().contains("tidemark_mirror_skipped_offsets{link=\"trouble\",topic=\"b\"} 3"));
+        patiently().untilAsserted(() -> assertThat(ok("cluster health")).contains("lacks 3 offsets"));
+        assertThat(ok("mirror resume trouble")).isEqualTo("resumed topic b\n");
+
+        sourceAdmin.deleteTopic("b").join();
+        assertFails("mirror status trouble --wait 2m", ExitCode.CHECK_FAILED, "deleted at the source");
+        patiently()
+                .untilAsserted(() -> assertThat(ok("cluster health"))
+                        .contains("the mirror b/0 is stopped")
+                        .doesNotContain("lacks"));
+        assertThat(admin.listOffset(new TopicPartition("b", 0), Wire.LogPosition.EARLIEST)
+                        .join())
+                .isEqualTo(4);
+
+        ok("topic delete b --yes");
+        ok("mirror delete trouble --yes");
+        patiently().until(() -> !metrics().contains("trouble"));
+    }
+}
