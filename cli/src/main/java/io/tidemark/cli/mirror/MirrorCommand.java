@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark mirror create old --topics '.*'", "  tidemark mirror status old --wait 1h"},
         subcommands = {
+            MirrorCheckCommand.class,
             MirrorCreate.class,
             MirrorAdd.class,
             MirrorStatusCommand.class,

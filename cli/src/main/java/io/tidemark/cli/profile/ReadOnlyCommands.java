@@ -42,6 +42,7 @@ final class ReadOnlyCommands {
             "log find",
             "log index",
             "log verify",
+            "mirror check",
             "mirror status",
             "mirror verify",
             "partition describe",

@@ -7,6 +7,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.mirror.BrokerMirrors;
+import io.tidemark.model.mirror.MirrorCheck;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.model.mirror.MoveOutcome;
 import io.tidemark.model.mirror.SourceTopics;
@@ -72,6 +73,20 @@ public final class MirrorAdmin {
     /** Returns only what that broker alone knows: no links, and no partitions' states. Not retried. */
     public CompletableFuture<BrokerMirrors> describeLocal(Endpoint broker, String link) {
         return calls.askAt(broker, MirrorAdminMapper.describeLocal(link));
+    }
+
+    /**
+     * Returns what a link with that scope would not carry over, and what it needs. The broker changes nothing. Not retried.
+     *
+     * @param name of the source's file; it need not have a link
+     */
+    public CompletableFuture<MirrorCheck> check(Endpoint broker, String name, MirrorLink.Scope scope) {
+        return calls.askAt(broker, SourceCheckMapper.check(name, scope));
+    }
+
+    /** Returns only the source's cluster id, and a finding for each of its brokers that this broker cannot use. Not retried. */
+    public CompletableFuture<MirrorCheck> reach(Endpoint broker, String name) {
+        return calls.askAt(broker, SourceCheckMapper.reach(name));
     }
 
     /**

@@ -48,6 +48,10 @@ public final class MirrorSync implements AutoCloseable {
         this.environment = environment;
     }
 
+    public Optional<LocalAcls> acls() {
+        return environment.acls();
+    }
+
     /** The links or the controller may have changed. */
     public void onPush() {
         if (hasLoop()

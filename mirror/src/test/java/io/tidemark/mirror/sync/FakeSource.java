@@ -2,7 +2,6 @@ package io.tidemark.mirror.sync;
 
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
-import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.CreateAclsMessages.Creation;
 import io.tidemark.kafka.wire.messages.DescribeAclsMessages;
 import io.tidemark.kafka.wire.messages.DescribeConfigsMessages;
@@ -37,6 +36,7 @@ public final class FakeSource implements Sources {
 
     public final SortedMap<String, Topic> topics = new TreeMap<>();
     public final List<Creation> acls = new ArrayList<>();
+    public final List<ConfigResult> brokerSettings = new ArrayList<>();
     public final List<Object> requests = new ArrayList<>();
 
     /** Replace the usual response, by the class of the request. */
@@ -50,6 +50,8 @@ public final class FakeSource implements Sources {
         public UUID id = new UUID(7, 7);
         public int partitions;
         public long end;
+        public long localStart;
+        public int rights = -1;
         public KafkaError settingsError = KafkaError.NONE;
         int leaderEpoch = LEADER_EPOCH;
         int endEpoch = LEADER_EPOCH;
@@ -184,12 +186,17 @@ public final class FakeSource implements Sources {
                                 each.partitionIndex(),
                                 KafkaError.NONE,
                                 -1,
-                                each.timestamp() == OffsetQueries.LATEST ? topic.end : 0,
+                                each.timestamp() == OffsetQueries.LATEST
+                                        ? topic.end
+                                        : each.timestamp() == OffsetQueries.EARLIEST ? 0 : topic.localStart,
                                 topic.endEpoch))
                         .toList());
     }
 
     private DescribeConfigsMessages.ResourceResult settings(String name) {
+        if (name.equals("1")) {
+            return new DescribeConfigsMessages.ResourceResult(KafkaError.NONE, null, 4, name, brokerSettings);
+        }
         Topic topic = topics.getOrDefault(name, new Topic());
         return new DescribeConfigsMessages.ResourceResult(
                 topic.settingsError, null, 2, name, List.copyOf(topic.settings.values()));
@@ -216,6 +223,6 @@ public final class FakeSource implements Sources {
                         .mapToObj(number -> new MetadataMessages.PartitionResult(
                                 KafkaError.NONE, number, 1, topic.leaderEpoch, List.of(1), List.of(1), List.of()))
                         .toList(),
-                Absent.AUTHORIZED_OPERATIONS);
+                topic.rights);
     }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class ControllerCandidate implements ControllerLoop.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerCandidate.class);
     private static final Duration RECOVERY_RETRY = Duration.ofSeconds(1);
-    private static final int MAX_PARTITIONS_PER_TOPIC = 10_000;
+    static final int MAX_PARTITIONS_PER_TOPIC = 10_000;
 
     private final BrokerContext context;
     private final Transport.Peers peers;

@@ -3,6 +3,7 @@ package io.tidemark.server.broker;
 import io.tidemark.server.api.CutoverApi;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.MirrorApi;
+import io.tidemark.server.api.MirrorCheckApi;
 import io.tidemark.server.api.MirrorGroupApi;
 import io.tidemark.server.metrics.MirrorMeters;
 import java.util.concurrent.Executor;
@@ -13,6 +14,7 @@ public final class MirrorApis {
     private final MirrorGroupApi groups;
     private final CutoverApi cutover;
     private final MirrorMeters meters;
+    private final MirrorCheckApi checks;
 
     MirrorApis(BrokerContext context, BrokerAssembly broker, FetchApi fetches, Executor describer) {
         Mirroring mirroring = broker.mirroring();
@@ -24,6 +26,11 @@ public final class MirrorApis {
                 () -> context.metadata().view().links().keySet(),
                 mirroring.replicas()::statuses,
                 mirroring.problems());
+        checks = new MirrorCheckApi(
+                context.metadata()::view,
+                new CheckTargets(context, broker.identity().clusterId(), mirroring.acls())::of,
+                mirroring.sourceCalls(),
+                context.environment().clock());
         links = new MirrorApi(
                 context.config().brokerId(),
                 context.metadata()::view,
@@ -45,6 +52,10 @@ public final class MirrorApis {
 
     public MirrorMeters meters() {
         return meters;
+    }
+
+    public MirrorCheckApi checks() {
+        return checks;
     }
 
     public MirrorApi links() {

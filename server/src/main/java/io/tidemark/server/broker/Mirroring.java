@@ -74,6 +74,11 @@ public final class Mirroring {
         return started;
     }
 
+    /** Empty in the simulator. */
+    Optional<LocalAcls> acls() {
+        return sync.flatMap(MirrorSync::acls);
+    }
+
     void onPush() {
         groups().onLinks();
         sync.ifPresent(MirrorSync::onPush);

@@ -25,6 +25,7 @@ import io.tidemark.model.mirror.BrokerMirrors;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.model.mirror.MirrorStatus;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.wire.v1.CheckSourceRequest;
 import io.tidemark.wire.v1.DescribeMirrorsRequest;
 import io.tidemark.wire.v1.DescribeMirrorsResponse;
 import io.tidemark.wire.v1.DescribeSourceRequest;
@@ -109,6 +110,9 @@ final class MirrorApiTest {
         allow(Access.toCluster(Operation.DESCRIBE));
 
         assertThatThrownBy(() -> askSource(caller, ".*")).isInstanceOf(NotAuthorizedException.class);
+        MirrorCheckApi checks = new MirrorCheckApi(() -> ClusterView.EMPTY, who -> null, calls, new ManualClock());
+        assertThatThrownBy(() -> checks.check(caller, CheckSourceRequest.getDefaultInstance(), responder()))
+                .isInstanceOf(NotAuthorizedException.class);
         assertThat(connects).isEmpty();
     }
 

@@ -3,6 +3,8 @@ package io.tidemark.server.grpc.control;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.server.broker.MirrorApis;
 import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.wire.v1.CheckSourceRequest;
+import io.tidemark.wire.v1.CheckSourceResponse;
 import io.tidemark.wire.v1.DescribeLocalEndsRequest;
 import io.tidemark.wire.v1.DescribeLocalEndsResponse;
 import io.tidemark.wire.v1.DescribeMirrorsRequest;
@@ -44,6 +46,11 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
     @Override
     public void forgetOffsets(ForgetOffsetsRequest request, StreamObserver<ForgetOffsetsResponse> observer) {
         calls.serve("ForgetOffsets", apis.groups()::forget, request, observer);
+    }
+
+    @Override
+    public void checkSource(CheckSourceRequest request, StreamObserver<CheckSourceResponse> observer) {
+        calls.serve("CheckSource", apis.checks()::check, request, observer);
     }
 
     @Override
