@@ -10,9 +10,11 @@ import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The rounds of one link on one broker, while the link stays as it is. Confined to the loop. */
 final class LinkSync {
@@ -26,6 +28,7 @@ final class LinkSync {
     private final AclSync acls = new AclSync();
     private final PromotionWatch watch = new PromotionWatch();
     private Cancellable timer = () -> {};
+    private List<String> takenNames = List.of();
     private boolean isClosed;
 
     /** @param isController whether this broker also copies, or only watches */
@@ -43,6 +46,14 @@ final class LinkSync {
 
     void start() {
         run(false);
+    }
+
+    /** Whether a topic that was reported as another's has become a mirror of the link, as by a reverse. */
+    boolean isOutdated() {
+        SortedMap<String, TopicState> here = environment.cluster().topics();
+        return takenNames.stream()
+                .flatMap(name -> Stream.ofNullable(here.get(name)))
+                .anyMatch(topic -> TopicSurvey.isMirror(round.link().name(), topic));
     }
 
     void close() {
@@ -78,6 +89,9 @@ final class LinkSync {
         return round.source().metadata(null).thenCompose(metadata -> {
             SortedMap<String, TopicState> here = environment.cluster().topics();
             TopicSurvey survey = TopicSurvey.of(round.link().name(), round.scope(), metadata, here);
+            takenNames = survey.problems().keySet().stream()
+                    .filter(survey.foreign()::contains)
+                    .toList();
             return acls.run(round, survey)
                     .thenCompose(first -> topics.run(round, survey, here).thenApply(second -> first || second));
         });

@@ -52,7 +52,7 @@ public final class MirrorSync implements AutoCloseable {
         return environment.acls();
     }
 
-    /** The links or the controller may have changed. */
+    /** The links, the topics or the controller may have changed. */
     public void onPush() {
         if (hasLoop()
                 || !environment.cluster().links().isEmpty()
@@ -88,6 +88,11 @@ public final class MirrorSync implements AutoCloseable {
     private void follow(EventLoop open) {
         boolean isController = environment.cluster().isController();
         SortedMap<String, MirrorLink> links = environment.cluster().links();
+        for (String name : List.copyOf(running.keySet())) {
+            if (Objects.requireNonNull(running.get(name)).isOutdated()) {
+                restart(open, name, links.get(name), isController);
+            }
+        }
         if (isController == wasController && links.equals(known)) {
             return;
         }

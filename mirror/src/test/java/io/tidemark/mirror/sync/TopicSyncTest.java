@@ -169,6 +169,18 @@ final class TopicSyncTest extends SyncRig {
     }
 
     @Test
+    void shouldTakeBackThatANameIsTakenAsSoonAsItsTopicIsReversed() {
+        source.create("a", 1);
+        cluster.create("a");
+        link(".*");
+        assertThat(problems()).hasSize(1);
+
+        var unused = cluster.add(new MirrorChange.AddTopic(LINK, "a", new UUID(7, 7), 1, new TreeMap<>()));
+        link(".*");
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
     void shouldLeaveSwitchedTopicsAndThoseThatTheSourceHasReplacedOrDeleted() {
         List.of("switched", "replaced", "deleted").forEach(name -> source.create(name, 1));
         link(".*");
