@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -95,6 +96,23 @@ abstract class CommandsIT {
 
     final void awaitOutput(String command, String expected) {
         patiently().untilAsserted(() -> assertThat(ok(command)).isEqualTo(expected));
+    }
+
+    /** Neither without a terminal, nor when it is declined, nor in a dry run. */
+    final void assertChangesNothingUnlessConfirmed(String command, Supplier<String> state) {
+        String before = state.get();
+
+        Result piped = run(command, "", "y\n");
+        assertThat(piped.code()).as("without a terminal: %s", piped).isEqualTo(4);
+        assertThat(piped.err()).contains("not confirmed");
+        for (String typed : List.of("n\n", "\n")) {
+            Result declined = run(command, "012", typed);
+            assertThat(declined.code()).as("%s", declined).isEqualTo(4);
+            assertThat(declined.err()).containsIgnoringCase("continue");
+        }
+        ok(command + " --dry-run");
+
+        assertThat(state.get()).isEqualTo(before);
     }
 
     final String ok(String command) {

@@ -156,19 +156,7 @@ final class ConfirmationIT extends CommandsIT {
         return destructive().stream()
                 .map(row -> DynamicTest.dynamicTest(row.command(), () -> {
                     row.arrange().execute();
-                    String before = state();
-
-                    Result piped = run(row.command(), "", "y\n");
-                    assertThat(piped.code()).as("without a terminal: %s", piped).isEqualTo(4);
-                    assertThat(piped.err()).contains("not confirmed");
-                    for (String typed : List.of("n\n", "\n")) {
-                        Result declined = run(row.command(), "012", typed);
-                        assertThat(declined.code()).as("%s", declined).isEqualTo(4);
-                        assertThat(declined.err()).containsIgnoringCase("continue");
-                    }
-                    ok(row.command() + " --dry-run");
-
-                    assertThat(state()).isEqualTo(before);
+                    assertChangesNothingUnlessConfirmed(row.command(), this::state);
                 }));
     }
 
@@ -189,8 +177,9 @@ final class ConfirmationIT extends CommandsIT {
     void shouldHaveARowForEveryCommandThatAsks() {
         assertThat(asking(io.tidemark.cli.Tidemark.commandLine()))
                 .isNotEmpty()
-                .allMatch(name -> destructive().stream()
-                        .anyMatch(row -> ("tidemark " + row.command() + " ").startsWith(name + " ")));
+                .allMatch(name -> Stream.concat(
+                                destructive().stream().map(Row::command), MirrorCommandsIT.DESTRUCTIVE.stream())
+                        .anyMatch(command -> ("tidemark " + command + " ").startsWith(name + " ")));
     }
 
     private static Stream<String> asking(CommandLine command) {

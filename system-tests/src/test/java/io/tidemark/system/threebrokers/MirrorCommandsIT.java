@@ -29,6 +29,14 @@ import org.junit.jupiter.api.Test;
 
 /** The commands that set up and watch links, and mirrors in the other commands. The source is a second cluster. */
 final class MirrorCommandsIT extends CommandsIT {
+    /** Those that ask for a confirmation and need a source; {@link ConfirmationIT} has the others. */
+    static final List<String> DESTRUCTIVE = List.of(
+            "mirror move-group asks readers --force",
+            "mirror reset asks copied --to 0",
+            "mirror promote asks",
+            "mirror failover asks",
+            "mirror reverse back returned");
+
     private static final String KAFKA_LISTENER = "kafka://127.0.0.1:0";
 
     private Path directory;
@@ -54,7 +62,13 @@ final class MirrorCommandsIT extends CommandsIT {
     void startSource() throws Exception {
         source = new ThreeBrokers(
                 Files.createDirectory(directory.resolve("source")),
-                Map.of("kafka.listeners", KAFKA_LISTENER, "offsets.topic.num.partitions", "1"));
+                Map.of(
+                        "mirror.sources.dir",
+                        directory.resolve("sources").toString(),
+                        "kafka.listeners",
+                        KAFKA_LISTENER,
+                        "offsets.topic.num.partitions",
+                        "1"));
         sourceAdmin = Tidemark.admin(new Admin.Settings(source.bootstrap(), ThreeBrokersIT.PATIENCE));
         patiently()
                 .until(() -> sourceAdmin.describeLiveBrokers().get().brokers().size() == 3);
@@ -170,6 +184,48 @@ final class MirrorCommandsIT extends CommandsIT {
         ok("mirror delete gone --yes");
 
         patiently().until(() -> !ok("mirror status -o name").contains("gone"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSwitchOrRemoveNothingUnlessConfirmed() throws Exception {
+        writeFile("asks", sourceAdmin);
+        writeFile("back", sourceAdmin);
+        source.createTopic("copied", 1, Map.of());
+        writeAtSource("copied");
+        ok("mirror create asks --topics copied --groups readers");
+        ok("mirror status asks --wait 1m");
+        letSourceTakeOver("returned");
+
+        for (String command : DESTRUCTIVE) {
+            assertChangesNothingUnlessConfirmed(
+                    command,
+                    () -> List.of(
+                                    admin.mirrors().describe("asks").join().partitions(),
+                                    admin.mirrors().describe("").join().links(),
+                                    admin.describeTopic("returned").join().topics(),
+                                    sourceAdmin.describeTopic("copied").join().topics())
+                            .toString());
+        }
+    }
+
+    private void letSourceTakeOver(String topic) throws IOException {
+        ok("topic create " + topic);
+        write(topic, 0, 1);
+        writeFile("standby", admin);
+        MirrorLink link = new MirrorLink("standby", admin.clusterId().join(), MirrorLink.Scope.of(topic), 0, false);
+        sourceAdmin.alterMirror(new MirrorChange.CreateLink(link)).join();
+        patiently()
+                .ignoreExceptions()
+                .until(() -> sourceAdmin
+                                .listOffset(new TopicPartition(topic, 0), Wire.LogPosition.LATEST)
+                                .get()
+                        == 1);
+        sourceAdmin
+                .alterMirror(new MirrorChange.Switch("standby", List.of(topic), true))
+                .join();
+        patiently()
+                .until(() -> run("mirror reverse back " + topic + " --dry-run").code() == ExitCode.OK);
     }
 
     @Test
