@@ -40,6 +40,11 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>deploy</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -1,7 +1,7 @@
 package io.tidemark.kafkatests.apps;
 
+import static io.tidemark.kafkatests.Patience.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.tidemark.kafkatests.Clients;
 import io.tidemark.kafkatests.Program;
@@ -167,15 +167,5 @@ final class StreamsAndConnectIT {
             }
             return condition.call();
         });
-    }
-
-    private static void until(String what, Callable<Boolean> condition) {
-        long start = System.nanoTime();
-        await(what)
-                .atMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofMillis(200))
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(condition.call()).isTrue());
-        System.out.printf("%s: after %d ms%n", what, (System.nanoTime() - start) / 1_000_000);
     }
 }
