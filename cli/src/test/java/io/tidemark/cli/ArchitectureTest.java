@@ -21,6 +21,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.core.log.offline..",
             "io.tidemark.core.checkpoint..",
             "io.tidemark.core.config..",
+            "io.tidemark.mirror",
             "io.tidemark.mirror.cutover..",
             "io.tidemark.mirror.verify..",
             "io.tidemark.mirror.source..",

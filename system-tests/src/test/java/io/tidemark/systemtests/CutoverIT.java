@@ -201,7 +201,9 @@ final class CutoverIT {
         String report = east.run("mirror reverse home prices --yes --save-dir " + directory);
 
         assertThat(report).contains("4 to 4", "emptied and copied again from the start: prices");
-        east.run("mirror status home --wait 1m");
+        assertThat(east.run("mirror status home --wait 1m"))
+                .contains("'prices'")
+                .doesNotContain("another topic");
         assertThat(east.admin.listOffset(prices, Wire.LogPosition.EARLIEST).join())
                 .isEqualTo(3);
         east.run("mirror verify home");

@@ -23,9 +23,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,6 +115,9 @@ final class MirrorReverse implements Callable<Integer> {
             StaleOffsets.forget(session, name, plan.done(), output.output());
         }
         if (topics.isEmpty()) {
+            if (!dryRun.isAsked()) {
+                widenScope(session, plan);
+            }
             return print(plan, List.of(), List.of());
         }
         return prepare(
@@ -175,17 +180,34 @@ final class MirrorReverse implements Callable<Integer> {
             tails.forEach((topic, each) -> SwitchReport.apply(
                     session, plan.change(name, topic, each), "repeat the command, and keep the files of both runs"));
         }
+        widenScope(session, plan);
         StaleOffsets.forget(session, name, plan.sourceIds().keySet(), output.output());
         return print(plan, removed, offsets.byGroup().keySet());
     }
 
     private MirrorChange newLink(ReversePlan plan) {
-        List<String> patterns = plan.sourceIds().keySet().stream()
-                .map(topic -> topic.replace(".", "\\."))
-                .toList();
-        MirrorLink.Scope scope =
-                new MirrorLink.Scope(patterns, List.of(), List.of(".*"), true, new TreeMap<>(), 0, new TreeMap<>());
-        return new MirrorChange.CreateLink(new MirrorLink(name, plan.clusterId(), scope, 0, false));
+        return new MirrorChange.CreateLink(new MirrorLink(name, plan.clusterId(), ReversedScope.EMPTY, 0, false));
+    }
+
+    /** A failure is only noted: mirrors are copied also outside the scope, and the report of what was removed must follow. */
+    private void widenScope(MirrorSession session, ReversePlan plan) {
+        try {
+            MirrorLink.Scope scope = Objects.requireNonNull(
+                            session.describe(name).links().get(name))
+                    .scope();
+            SortedSet<String> topics = new TreeSet<>(plan.sourceIds().keySet());
+            // An earlier attempt has not come this far. Any other scope that lacks a mirror is an operator's choice.
+            if (scope.topics().isEmpty()) {
+                topics.addAll(plan.done());
+            }
+            MirrorChange change = new MirrorChange.AlterLink(
+                    name, Optional.of(ReversedScope.with(scope, topics)), OptionalLong.empty(), Optional.empty());
+            session.answer(session.admin().alterMirror(change));
+        } catch (CommandFailure e) {
+            output.output()
+                    .note("warning: the link's scope lacks the topics; tidemark mirror add adds them (" + e.getMessage()
+                            + ")");
+        }
     }
 
     private static Metadata.Topic topic(Metadata metadata, String topic) {
