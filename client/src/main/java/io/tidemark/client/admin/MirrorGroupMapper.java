@@ -5,6 +5,8 @@ import io.tidemark.model.mirror.MoveOutcome;
 import io.tidemark.wire.v1.ForgetOffsetsRequest;
 import io.tidemark.wire.v1.MirrorServiceGrpc;
 import io.tidemark.wire.v1.MoveGroupRequest;
+import io.tidemark.wire.v1.MoveGroupResponse;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
@@ -21,15 +23,7 @@ final class MirrorGroupMapper {
                         .setForce(isForced)
                         .setValidateOnly(isDryRun)
                         .build(),
-                response -> new MoveOutcome(
-                        switch (response.getOutcome()) {
-                            case OUTCOME_MOVED -> MoveOutcome.Kind.MOVED;
-                            case OUTCOME_HAD_MOVED -> MoveOutcome.Kind.HAD_MOVED;
-                            case OUTCOME_REFUSED -> MoveOutcome.Kind.REFUSED;
-                            default -> throw new IllegalArgumentException("the move has an unknown outcome");
-                        },
-                        response.getOffsets(),
-                        response.getMessage()));
+                response -> new MoveOutcome(kind(response.getOutcome()), response.getOffsets(), response.getMessage()));
     }
 
     static AdminRequest<?, ?, CoordinatorCalls.BrokerList<String>> forget(String link, Collection<String> topics) {
@@ -40,5 +34,13 @@ final class MirrorGroupMapper {
                         .addAllTopics(topics)
                         .build(),
                 response -> new CoordinatorCalls.BrokerList<>(List.copyOf(response.getReadingGroupsList()), false));
+    }
+
+    /** A switch would be compiled into a class that is no mapper. */
+    private static MoveOutcome.Kind kind(MoveGroupResponse.Outcome wire) {
+        return Arrays.stream(MoveOutcome.Kind.values())
+                .filter(kind -> wire.name().equals("OUTCOME_" + kind))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the move has an unknown outcome"));
     }
 }
