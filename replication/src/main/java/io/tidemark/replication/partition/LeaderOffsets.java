@@ -28,7 +28,10 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean isMi
                 .endOf(epoch)
                 .filter(end -> epoch <= current)
                 .map(end -> new OffsetLookup.Found(end.endOffset(), current, -1, end.epoch()))
-                .orElseGet(() -> new OffsetLookup.Found(-1, current));
+                .orElseGet(() -> isMirror && epoch >= 0 && epoch <= current
+                        // Its log has no epoch while it is empty. Told of no end, a consumer would reset its position.
+                        ? new OffsetLookup.Found(log.end().offset(), current, -1, epoch)
+                        : new OffsetLookup.Found(-1, current));
     }
 
     private OffsetLookup ofTier(Optional<Long> offset) {

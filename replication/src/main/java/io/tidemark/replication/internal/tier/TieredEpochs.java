@@ -20,10 +20,12 @@ public record TieredEpochs(List<EpochStart> tiered, Log log) implements LeaderEp
     @Override
     public Optional<EpochEnd> endOf(int epoch) {
         List<EpochStart> local = log.epochs().entries();
-        if (epoch < 0 || local.isEmpty() || epoch >= local.get(0).epoch()) {
+        if (epoch < 0
+                || (local.isEmpty() ? tiered.isEmpty() : epoch >= local.get(0).epoch())) {
             return log.epochs().endOf(epoch);
         }
-        long endOffset = local.get(0).startOffset();
+        // A mirror's leader opens no epoch of its own, so it has none after a restart at the tier end.
+        long endOffset = local.isEmpty() ? log.end().offset() : local.get(0).startOffset();
         for (int i = tiered.size() - 1; i >= 0; i--) {
             EpochStart entry = tiered.get(i);
             if (entry.epoch() <= epoch) {
