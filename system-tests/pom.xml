@@ -44,6 +44,14 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>kafka-wire</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>mirror</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>server</artifactId>
     </dependency>
     <dependency>

@@ -300,7 +300,31 @@ public enum SafetyRule {
     RESTORE_RAISES_GENERATION("R9", "restore keeps the generation"),
 
     /** A sweep deletes the orphans of earlier writers too. Without it a failover leaves objects forever. */
-    SWEEP_COVERS_LOWER_WRITERS("R10", "only own objects swept");
+    SWEEP_COVERS_LOWER_WRITERS("R10", "only own objects swept"),
+
+    /** A mirror checks that the source has its last epoch up to its end. Without it the log continues with records of another history. */
+    SOURCE_HAS_LAST_EPOCH("M1", "source's truncation unnoticed"),
+
+    /** A mirror's leader opens no epoch, and refuses producers. Without it their batches take the offsets of the source's. */
+    MIRROR_REFUSES_WRITES("M2", "mirror takes a producer's batch"),
+
+    /** The proof of a promotion goes by the source's log end. Without it records that were acknowledged with acks=1 stay behind. */
+    PROOF_NEEDS_LOG_END("M3", "promotion at the source's high watermark"),
+
+    /** The leader of a switched partition aborts the copied transactions that are open. Without it read_committed stops at them forever. */
+    SWITCH_ABORTS_COPIED("M4", "copied transactions stay open"),
+
+    /** A copied offset is lowered to the mirror's high watermark. Without it a consumer skips records after a failover. */
+    OFFSET_WITHIN_MIRROR("M5", "copied offset above the high watermark"),
+
+    /** A mirror restarts only at the source's log start. Without it the restart skips a record that the source has. */
+    RESTART_AT_SOURCE_START("M6", "restart above the source's log start"),
+
+    /** A mirror reports its end with the epoch of its last batch. Without it a consumer sees the epoch fall with the next batch. */
+    END_HAS_COPIED_EPOCH("M7", "mirror's end has the leader's epoch"),
+
+    /** A mirror has its leader epoch raised when the source's reaches it. Without it the mirror waits forever. */
+    SOURCE_EPOCH_IS_PASSED("M8", "leader epoch never raised");
 
     private final String rule;
     private final String fault;
@@ -316,7 +340,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1, F2, Q1 and R1 to R10). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I26, G1 to G6, T1 to T7, F1, F2, Q1, R1 to R10 and M1 to M8). */
     public String rule() {
         return rule;
     }

@@ -87,6 +87,9 @@ public enum MessageKind {
     /** A broker asks another which topics it has logs of. */
     INVENTORY(Way.CALL),
     INVENTORY_ANSWER(Way.ANSWER),
+    /** A request in Kafka's protocol between two clusters, or from a model of Kafka's client. */
+    KAFKA(Way.STREAM),
+    KAFKA_ANSWER(Way.ANSWER),
     /** A broker that ends tells the controller that its disk failed; nobody answers. */
     STORAGE_FAILED(Way.NOTICE),
     /** A host breaks a connection. */

@@ -1,5 +1,7 @@
 package io.tidemark.sim;
 
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.RecordMark;
@@ -43,6 +45,11 @@ final class ReplicaNotes {
     }
 
     private static String content(ReplicaMirror mirror) {
+        PartitionState state = mirror.state();
+        if (state != null && state.mirror().mode() != MirrorState.Mode.NONE) {
+            return mirror.partition() + " (" + state.mirror().mode() + ") from " + mirror.startOffset() + " to "
+                    + mirror.logEnd();
+        }
         if (!mirror.partition().topic().equals(SimCluster.PARTITION.topic())) {
             return mirror.partition() + " up to " + mirror.logEnd();
         }

@@ -7,6 +7,7 @@ import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
@@ -67,6 +68,8 @@ public final class SimCluster {
     private final ReplicaNotes notes;
     private final Set<String> compacted = new HashSet<>(List.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS));
 
+    private Optional<SimLinks> links = Optional.empty();
+
     /** Without a store. */
     public SimCluster(SimWorld world, int brokers, SimSettings settings) {
         this(world, brokers, settings, Optional.empty());
@@ -83,7 +86,7 @@ public final class SimCluster {
                 new SimZooKeeper.Settings(Duration.ofNanos(100_000), Duration.ofMillis(1), settings.zooKeeperTick()));
         this.client = new ProcessThreads(world, CLIENT, "client/" + CLIENT);
         SimSurroundings around =
-                new SimSurroundings(world, settings, network, zooKeeper, hosts(), this::noticed, store);
+                new SimSurroundings(world, settings, network, zooKeeper, hosts(), this::noticed, store, () -> links);
         Watchdog watchdog = new Watchdog(world.scheduler(), Watchdog.PAUSE);
         for (int id = 1; id <= brokers; id++) {
             SimHost host = new SimHost(id, around, watchdog);
@@ -104,6 +107,16 @@ public final class SimCluster {
         zooKeeper.observe(checks.zooKeeperChanges());
         zooKeeper.observe(new WrittenInOffice(zooKeeper.tree()));
         world.afterEach(checks::afterEvent);
+    }
+
+    /** For the brokers that start from now on. */
+    public void useLinks(SimLinks used) {
+        links = Optional.of(used);
+    }
+
+    /** The checks take that topic for compacted, whoever creates it. */
+    public void expectCompacted(String topic) {
+        compacted.add(topic);
     }
 
     /** Its time, chance and trace. */
@@ -416,6 +429,15 @@ public final class SimCluster {
             }
         }
         return leader < 0 ? Optional.empty() : Optional.of(leader);
+    }
+
+    /** The replica of the broker that ZooKeeper names as the leader, once that leads in the recorded epoch. */
+    public Optional<Partition> currentLeader(TopicPartition partition) {
+        PartitionState state = checks.recorded(partition);
+        return state == null || !state.hasLeader()
+                ? Optional.empty()
+                : partitionOf(state.leader(), partition)
+                        .filter(replica -> replica.view().leadsIn(state.leaderEpoch()));
     }
 
     /** The replica on a running broker. */

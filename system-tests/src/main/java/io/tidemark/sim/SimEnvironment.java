@@ -11,6 +11,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.TaskFailureHandler;
 import io.tidemark.core.runtime.internal.ThreadCounts;
+import io.tidemark.mirror.MirrorSettings;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.internal.DiskIo;
 import io.tidemark.runtime.EventLoops;
@@ -49,6 +50,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     private final SimSettings settings;
     private final Optional<SimStore> store;
     private final Optional<Bucket> bucket;
+    private final Optional<SimLinks> links;
     private final SimProcess.Ends ends;
     private final List<String> vitalLoops;
     private final EventLoops flusherLoops;
@@ -80,6 +82,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
         this.settings = around.settings();
         this.store = around.store();
         this.bucket = store.map(shared -> Bucket.of(shared.of(threads)));
+        this.links = around.links().get();
         this.ends = ends;
         vitalLoops = HealthWatchdog.vitalLoops(config);
         flusherLoops = new SlowDiskLoops(threads, threads.randomness().fork("disk"), disk.slowness());
@@ -222,6 +225,11 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     @Override
     public TierSettings tierSettings() {
         return store.map(SimStore::settings).orElse(TierSettings.DEFAULTS);
+    }
+
+    @Override
+    public MirrorSettings mirrorSettings() {
+        return links.map(SimLinks::settings).orElseGet(BrokerEnvironment.super::mirrorSettings);
     }
 
     @Override

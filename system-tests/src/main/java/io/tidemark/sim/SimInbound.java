@@ -16,6 +16,7 @@ import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.broker.RequestPorts;
 import io.tidemark.server.broker.Transport;
 import io.tidemark.server.lag.ClusterLags;
+import io.tidemark.server.lag.LagRoute;
 import io.tidemark.server.settings.LogLevels;
 import java.time.Duration;
 import java.util.List;
@@ -26,17 +27,14 @@ import java.util.function.Consumer;
  * The incoming side of a simulated broker. The simulator has no ACLs, users or configuration file, and its operators
  * reach the controller and leaders by messages of their own, so a request that needs one of these ports ends the run.
  */
-record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier announceStorageFailure)
+record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier announceStorageFailure, LagRoute lags)
         implements Transport.Inbound, AdminRoute {
     @Override
     public RequestPorts ports() {
         return new RequestPorts(
                 this,
                 (request, validateOnly, timeout, callback) -> notSimulated(),
-                new ClusterLags(
-                        broker.metadata()::view,
-                        (leader, positions, readTime, callback) -> notSimulated(),
-                        broker.commands().loop()),
+                new ClusterLags(broker.metadata()::view, lags, broker.commands().loop()),
                 new SettingsApi(
                         broker.identity().brokerId(),
                         (request, callback) -> notSimulated(),

@@ -10,6 +10,7 @@ import io.tidemark.coordination.cluster.IsrProposal.ProposedMember;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
+import io.tidemark.mirror.source.Sources;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStrays;
@@ -32,6 +33,9 @@ import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
 import io.tidemark.server.broker.Transport;
 import io.tidemark.server.clock.PeerClocks;
+import io.tidemark.server.lag.Lag;
+import io.tidemark.server.lag.LeaderLags;
+import io.tidemark.server.lag.Position;
 import io.tidemark.server.restore.Inventory;
 import io.tidemark.server.restore.SurveyPeers;
 import io.tidemark.server.txn.Claims;
@@ -80,6 +84,7 @@ final class SimPeers
     private final LocalControllerHandle localController;
     private final boolean reportsBreaks;
     private final Randomness topicIds;
+    private final Sources sources;
     private final SortedMap<Integer, PushStream> pushes = new TreeMap<>();
     private int controller = -1;
 
@@ -95,6 +100,10 @@ final class SimPeers
         this.brokerEpoch = brokerEpoch;
         this.localController = localController;
         this.topicIds = threads.randomness().fork("internal topics");
+        this.sources = around.links()
+                .get()
+                .map(links -> links.sources().apply(process.threads()))
+                .orElse(Sources.NONE);
         this.reportsBreaks = around.settings().detection() == Detection.FAST;
     }
 
@@ -144,6 +153,11 @@ final class SimPeers
     }
 
     @Override
+    public Sources sources() {
+        return sources;
+    }
+
+    @Override
     public void controllerIs(@Nullable Controller known) {
         controller = known == null ? -1 : known.brokerId();
     }
@@ -155,7 +169,23 @@ final class SimPeers
 
     @Override
     public Transport.Inbound inbound(BrokerAssembly broker) {
-        return new SimInbound(process, broker, this::announceStorageFailure);
+        return new SimInbound(process, broker, this::announceStorageFailure, this::measureLags);
+    }
+
+    private void measureLags(
+            BrokerRegistration leader, List<Position> positions, Duration readTime, Consumer<List<Lag>> callback) {
+        SimHost broker = host(leader.id());
+        network.<List<Lag>>call(
+                route(MessageKind.ADMIN, leader.id(), CALL_TIMEOUT),
+                reply -> new LeaderLags(
+                                broker.running().replication().local(),
+                                broker.running().brokerClock(),
+                                Runnable::run)
+                        .measure(positions, readTime, reply),
+                lags -> callback.accept(
+                        lags == null
+                                ? Collections.nCopies(positions.size(), Lag.unknown(ErrorCode.REQUEST_TIMED_OUT))
+                                : lags));
     }
 
     @Override

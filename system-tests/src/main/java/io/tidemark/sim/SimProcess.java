@@ -37,7 +37,6 @@ import io.tidemark.sim.check.StartsFromRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -297,7 +296,8 @@ public final class SimProcess {
 
         @Override
         public Transport.Endpoints advertised() {
-            return new Transport.Endpoints(endpoint, endpoint, endpoint, Optional.empty());
+            return new Transport.Endpoints(
+                    endpoint, endpoint, endpoint, around.links().get().map(links -> endpoint));
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.tidemark.coordination.cluster.Notice;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What a host and the processes on it have around them.
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
  * @param hosts all machines of the cluster by id; complete before the first process starts
  * @param decisions hears what controllers decide
  * @param store of tiered topics
+ * @param links asked when a process starts
  */
 record SimSurroundings(
         SimWorld world,
@@ -19,4 +21,5 @@ record SimSurroundings(
         SimZooKeeper zooKeeper,
         SortedMap<Integer, SimHost> hosts,
         Consumer<Notice> decisions,
-        Optional<SimStore> store) {}
+        Optional<SimStore> store,
+        Supplier<Optional<SimLinks>> links) {}

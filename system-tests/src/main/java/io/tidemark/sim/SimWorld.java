@@ -22,19 +22,45 @@ public final class SimWorld {
     /** More tasks than this in one moment, and no time will ever pass again. */
     private static final int MOST_TASKS_OF_AN_EVENT = 1_000_000;
 
-    private final ManualClock clock = new ManualClock();
-    private final ManualScheduler scheduler = new ManualScheduler(clock, this::onTaskFailure);
-    private final ManualEventLoops loops = new ManualEventLoops(scheduler, this::onTaskFailure);
+    private final ManualClock clock;
+    private final ManualScheduler scheduler;
+    private final ManualEventLoops loops;
     private final SeededRandomness randomness;
     private final Trace trace;
-    private final TraceDigest digest = new TraceDigest();
-    private final List<Runnable> checks = new ArrayList<>();
-    private long events;
-    private @Nullable Throwable failure;
+    private final String notePrefix;
+    private final Progress progress;
+
+    /** What all parts of a world share besides its time. */
+    private static final class Progress {
+        private final TraceDigest digest = new TraceDigest();
+        private final List<Runnable> checks = new ArrayList<>();
+        private long events;
+        private @Nullable Throwable failure;
+    }
 
     public SimWorld(long seed, Trace trace) {
         this.randomness = new SeededRandomness(seed);
         this.trace = trace;
+        this.notePrefix = "";
+        this.progress = new Progress();
+        this.clock = new ManualClock();
+        this.scheduler = new ManualScheduler(clock, this::onTaskFailure);
+        this.loops = new ManualEventLoops(scheduler, this::onTaskFailure);
+    }
+
+    private SimWorld(SimWorld whole, String name) {
+        this.randomness = whole.fork(name);
+        this.trace = whole.trace;
+        this.notePrefix = name + ": ";
+        this.progress = whole.progress;
+        this.clock = whole.clock;
+        this.scheduler = whole.scheduler;
+        this.loops = whole.loops;
+    }
+
+    /** The same world with other randomness, and with that name before its notes: for a second cluster or network in it. */
+    public SimWorld part(String name) {
+        return new SimWorld(this, name);
     }
 
     /** Another world that begins at this one's time, and writes to its trace. */
@@ -70,7 +96,7 @@ public final class SimWorld {
 
     /** Runs after each event, in the order of the calls; what it throws ends the run. */
     public void afterEach(Runnable check) {
-        checks.add(check);
+        progress.checks.add(check);
     }
 
     /** Runs the next event if it is due by {@code limitNs}; false, and no time passes, if there is none. */
@@ -80,10 +106,10 @@ public final class SimWorld {
             return false;
         }
         drain();
-        events++;
-        digest.add(clock.monotonicNs());
+        progress.events++;
+        progress.digest.add(clock.monotonicNs());
         rethrow();
-        for (Runnable check : checks) {
+        for (Runnable check : progress.checks) {
             check.run();
         }
         return true;
@@ -116,17 +142,17 @@ public final class SimWorld {
 
     /** Events that were run. */
     public long events() {
-        return events;
+        return progress.events;
     }
 
     /** Stands for the whole run so far: times of events, messages, and what was {@linkplain #mark marked}. Does not depend on the trace. */
     public long digest() {
-        return digest.value();
+        return progress.digest.value();
     }
 
     /** Makes something that happened part of the digest. */
     public void mark(long value) {
-        digest.add(value);
+        progress.digest.add(value);
     }
 
     /** False if nobody keeps what is noted. */
@@ -136,13 +162,13 @@ public final class SimWorld {
 
     /** Writes a line of the trace, with the time. */
     public void note(String text) {
-        trace.note(clock.monotonicNs(), text);
+        trace.note(clock.monotonicNs(), notePrefix + text);
     }
 
     /** Writes a line of the trace, with the time; asks for the text only if it is kept. */
     public void note(Supplier<String> text) {
         if (trace.isOn()) {
-            trace.note(clock.monotonicNs(), text.get());
+            trace.note(clock.monotonicNs(), notePrefix + text.get());
         }
     }
 
@@ -162,16 +188,16 @@ public final class SimWorld {
     }
 
     private void onTaskFailure(String runner, Throwable thrown) {
-        if (failure == null) {
-            failure = thrown;
-        } else if (failure != thrown) {
-            failure.addSuppressed(thrown);
+        if (progress.failure == null) {
+            progress.failure = thrown;
+        } else if (progress.failure != thrown) {
+            progress.failure.addSuppressed(thrown);
         }
     }
 
     private void rethrow() {
-        Throwable thrown = failure;
-        failure = null;
+        Throwable thrown = progress.failure;
+        progress.failure = null;
         if (thrown instanceof RuntimeException exception) {
             throw exception;
         }

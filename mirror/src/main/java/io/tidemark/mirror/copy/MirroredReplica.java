@@ -67,6 +67,7 @@ final class MirroredReplica {
                 first.sourceTopicId(),
                 partition.tier().logStartOffset(),
                 environment.settings().times(),
+                environment.rules(),
                 sinceNs);
         this.status = describe(Optional.empty(), sinceNs);
     }

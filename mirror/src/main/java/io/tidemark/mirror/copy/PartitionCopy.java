@@ -8,6 +8,8 @@ import io.tidemark.mirror.source.OffsetQueries.EpochQuery;
 import io.tidemark.mirror.source.OffsetQueries.Found;
 import io.tidemark.mirror.source.SourceMetadata;
 import io.tidemark.mirror.source.SourceMetadata.Leader;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.record.RecordBatch;
@@ -50,6 +52,7 @@ final class PartitionCopy {
     private final int leaderEpoch;
     private final UUID topicId;
     private final MirrorSettings.Times times;
+    private final SafetyRules rules;
     private final Lag lag = new Lag();
     private final SourceStart start;
     private Step step = Step.LOCATE;
@@ -91,7 +94,9 @@ final class PartitionCopy {
             UUID topicId,
             long logStartOffset,
             MirrorSettings.Times times,
+            SafetyRules rules,
             long nowNs) {
+        this.rules = rules;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.topicId = topicId;
@@ -170,7 +175,8 @@ final class PartitionCopy {
         } else if (found.epoch() > HIGHEST_SOURCE_EPOCH) {
             suspect("the source's leader epoch is above " + HIGHEST_SOURCE_EPOCH, nowNs);
         } else if (found.epoch() >= leaderEpoch) {
-            if (sight("the controller has to raise the leader epoch above the source's " + found.epoch(), nowNs) > 1) {
+            if (sight("the controller has to raise the leader epoch above the source's " + found.epoch(), nowNs) > 1
+                    && rules.keeps(SafetyRule.SOURCE_EPOCH_IS_PASSED)) {
                 ask(new MirrorReport.RaiseEpoch(found.epoch() + 1));
             }
         } else {
@@ -204,7 +210,8 @@ final class PartitionCopy {
     }
 
     private void checkEpoch(Found found, Local local, long nowNs) {
-        boolean isKnown = found.offset() >= 0;
+        boolean compares = rules.keeps(SafetyRule.SOURCE_HAS_LAST_EPOCH);
+        boolean isKnown = found.offset() >= 0 && compares;
         boolean isShort = isKnown && found.offset() < local.endOffset();
         if (local.lastEpoch() < 0 && isShort) {
             // A deposed leader may be behind.
@@ -220,7 +227,7 @@ final class PartitionCopy {
             boolean hasEnded = isKnown && local.lastEpoch() >= 0 && local.lastEpoch() < leader.epoch();
             checkedEpoch = local.lastEpoch();
             checkedEpochEnd = hasEnded ? found.offset() : Long.MAX_VALUE;
-            rereadsLast = true;
+            rereadsLast = compares;
             pass(Step.CHECK_START);
         }
     }
@@ -233,7 +240,8 @@ final class PartitionCopy {
         start.onClaim(found.offset());
         long skipped = start.confirmed() - local.endOffset();
         if (skipped > 0) {
-            ask(new MirrorReport.StartAt(start.confirmed(), local.lastEpoch() < 0 ? 0 : skipped));
+            long offset = start.confirmed() + (rules.keeps(SafetyRule.RESTART_AT_SOURCE_START) ? 0 : 1);
+            ask(new MirrorReport.StartAt(offset, local.lastEpoch() < 0 ? 0 : skipped));
         } else if (found.offset() > local.endOffset()) {
             // By way of the metadata, since this was asked by name, and may be of a topic that was created anew.
             retry("the source's log starts at offset " + found.offset() + ", above this mirror's end", nowNs);

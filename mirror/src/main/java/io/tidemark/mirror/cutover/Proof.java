@@ -1,6 +1,8 @@
 package io.tidemark.mirror.cutover;
 
 import io.tidemark.model.MirrorState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.mirror.LogEnds;
 import io.tidemark.model.mirror.SourceEnds;
@@ -24,6 +26,7 @@ public final class Proof {
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final Duration interval;
+    private final SafetyRules rules;
     private SortedMap<TopicPartition, Sighting> sightings = new TreeMap<>();
 
     /** @param ends with the end of its last epoch */
@@ -64,6 +67,11 @@ public final class Proof {
     private record Sighting(Position position, long sinceNs) {}
 
     public Proof(Duration interval) {
+        this(interval, SafetyRules.ALL);
+    }
+
+    public Proof(Duration interval, SafetyRules rules) {
+        this.rules = rules;
         this.interval = interval;
     }
 
@@ -140,7 +148,7 @@ public final class Proof {
         return reasons;
     }
 
-    private static Optional<String> unlessLevel(TopicPartition name, Mirror mirror, SourceEnds all) {
+    private Optional<String> unlessLevel(TopicPartition name, Mirror mirror, SourceEnds all) {
         LogEnds own = mirror.ends();
         LogEnds source = all.partition(name);
         if (mirror.state().mode() == MirrorState.Mode.RESETTING) {
@@ -165,8 +173,8 @@ public final class Proof {
         return source.leaderEpoch() >= lastEpoch && source.endOffset() >= own.endOffset() && hasLastEpoch;
     }
 
-    private static Optional<String> unlessEqual(LogEnds own, LogEnds source) {
-        long end = source.endOffset();
+    private Optional<String> unlessEqual(LogEnds own, LogEnds source) {
+        long end = rules.keeps(SafetyRule.PROOF_NEEDS_LOG_END) ? source.endOffset() : source.highWatermark();
         if (own.endOffset() < source.highWatermark()) {
             return Optional.of("copied up to offset " + own.endOffset() + " of " + end);
         }

@@ -8,6 +8,8 @@ import io.tidemark.mirror.source.SourceMetadata;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.GroupCopy.Position;
@@ -36,7 +38,8 @@ final class CopyPlan {
             LinkScope scope,
             SortedMap<String, TopicState> topics,
             SortedMap<String, SourceMetadata.Topic> sourceTopics,
-            SortedMap<TopicPartition, Long> ends) {}
+            SortedMap<TopicPartition, Long> ends,
+            SafetyRules rules) {}
 
     CopyPlan(Facts facts, SourceOffsets source) {
         this.facts = facts;
@@ -102,7 +105,7 @@ final class CopyPlan {
             waitFor("the mirror " + partition + (mirror.mode() == Mode.STOPPED ? " is stopped" : " is being reset"));
         } else if (end == null) {
             waitFor("the leader of " + partition + " does not respond");
-        } else if (committed.offset() > end) {
+        } else if (committed.offset() > end && facts.rules().keeps(SafetyRule.OFFSET_WITHIN_MIRROR)) {
             offsets.put(partition, new Position(state.topicId(), end, -1, committed.metadata()));
             if (mirror.isMirror()) {
                 waitFor("the mirror " + partition + " has not reached the offset " + committed.offset());

@@ -3,6 +3,7 @@ package io.tidemark.mirror.groups;
 import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.MirrorSettings;
 import io.tidemark.mirror.source.Sources;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 
@@ -13,4 +14,5 @@ public record GroupEnvironment(
         LinkProblems problems,
         MirrorSettings settings,
         Clock clock,
-        EventLoops loops) {}
+        EventLoops loops,
+        SafetyRules rules) {}

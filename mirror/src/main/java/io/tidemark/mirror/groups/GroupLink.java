@@ -102,8 +102,8 @@ final class GroupLink {
                 .thenCompose(metadata -> this.<SortedMap<TopicPartition, Long>>ask(
                                 done -> local().copiedEnds(copied, done))
                         .thenApply(ends -> {
-                            CopyPlan.Facts facts =
-                                    new CopyPlan.Facts(link.name(), scope(), topics, metadata.topics(), ends);
+                            CopyPlan.Facts facts = new CopyPlan.Facts(
+                                    link.name(), scope(), topics, metadata.topics(), ends, environment.rules());
                             SortedMap<String, CopyPlan> plans = new TreeMap<>();
                             byGroup.forEach((group, offsets) -> plans.put(group, new CopyPlan(facts, offsets)));
                             return plans;

@@ -13,6 +13,7 @@ import io.tidemark.model.MirrorState;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -46,7 +47,13 @@ final class GroupCopierTest implements LocalGroups {
     private final GroupSource source = new GroupSource();
     private final LinkProblems problems = new LinkProblems();
     private final GroupCopier copier = new GroupCopier(new GroupEnvironment(
-            source, this, problems, new MirrorSettings(1, 1, 1, MirrorSettings.Times.DEFAULTS), clock, loops));
+            source,
+            this,
+            problems,
+            new MirrorSettings(1, 1, 1, MirrorSettings.Times.DEFAULTS),
+            clock,
+            loops,
+            SafetyRules.ALL));
 
     private final SortedMap<String, MirrorLink> links = new TreeMap<>();
     private final SortedMap<String, TopicState> topics = new TreeMap<>();

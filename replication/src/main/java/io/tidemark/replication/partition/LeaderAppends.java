@@ -8,6 +8,8 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.partition.LocalReplicaState.Published;
 import java.nio.ByteBuffer;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderAppends {
     private final Log log;
+    private final SafetyRules rules;
     private final LogReads reads;
     private final ReplicaTier tier;
     private final int localBrokerId;
@@ -34,7 +37,9 @@ final class LeaderAppends {
             ReplicaTier tier,
             int localBrokerId,
             Supplier<Published> published,
-            IntFunction<Advance> onAppended) {
+            IntFunction<Advance> onAppended,
+            SafetyRules rules) {
+        this.rules = rules;
         this.log = log;
         this.reads = reads;
         this.tier = tier;
@@ -120,7 +125,7 @@ final class LeaderAppends {
 
     private @Nullable LeaderAppend refusal(Published now, int clientLeaderEpoch, Acks acks) {
         ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
-        if (error == ErrorCode.NONE && now.isMirror()) {
+        if (error == ErrorCode.NONE && now.isMirror() && rules.keeps(SafetyRule.MIRROR_REFUSES_WRITES)) {
             // Every client retries this code, so a producer that is pointed here early waits for the cut-over (M2).
             return refused(
                     ErrorCode.NOT_ENOUGH_REPLICAS,

@@ -370,12 +370,17 @@ final class LocalReplicaState {
 
     /** To be called as a leader only. */
     OffsetLookup lookup(OffsetLookup.Which which) {
-        return new LeaderOffsets(log, tier, published.view(), published.isMirror())
+        return offsets()
                 .lookup(which, Objects.requireNonNull(leader).epochStart().offset());
     }
 
+    private LeaderOffsets offsets() {
+        boolean isMirror = published.isMirror() && settings.rules().keeps(SafetyRule.END_HAS_COPIED_EPOCH);
+        return new LeaderOffsets(log, tier, published.view(), isMirror);
+    }
+
     OffsetLookup endOfEpoch(int epoch) {
-        return new LeaderOffsets(log, tier, published.view(), published.isMirror()).endOfEpoch(epoch);
+        return offsets().endOfEpoch(epoch);
     }
 
     /** To be called as a leader only. */
@@ -491,7 +496,8 @@ final class LocalReplicaState {
 
     private Advance lead(PartitionState state, long nowNs, Runnable firstAppends) {
         // A mirror's log follows the source, and has only the source's epochs.
-        LogEnd epochStart = state.mirror().isMirror() ? log.end() : openEpoch(state, firstAppends);
+        boolean follows = state.mirror().isMirror() && settings.rules().keeps(SafetyRule.MIRROR_REFUSES_WRITES);
+        LogEnd epochStart = follows ? log.end() : openEpoch(state, firstAppends);
         highWatermark.locate(log.positionOf(highWatermark.offset()));
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);
         provedBefore.forEach((id, offset) ->
@@ -507,7 +513,7 @@ final class LocalReplicaState {
             log.appendAsLeader(Placeholder.unassigned().bytes(), state.leaderEpoch());
         }
         firstAppends.run();
-        if (state.mirror().isSwitched()) {
+        if (state.mirror().isSwitched() && settings.rules().keeps(SafetyRule.SWITCH_ABORTS_COPIED)) {
             CopiedTransactions.abort(log, state, epochStart);
         }
         return epochStart;

@@ -100,8 +100,8 @@ public final class Partition {
         this.countsForcedEnds = settings.countsForcedEnds();
         this.replica = new LocalReplicaState(log, localBrokerId, settings, initialHighWatermark);
         this.reads = new LogReads(log, replica.tier(), settings.rules());
-        this.appends =
-                new LeaderAppends(log, reads, replica.tier(), localBrokerId, replica::published, this::onAppended);
+        this.appends = new LeaderAppends(
+                log, reads, replica.tier(), localBrokerId, replica::published, this::onAppended, settings.rules());
         this.readPermit = new ReadPermit(log.partition(), this::view, this::isInSync);
         this.consumerReads =
                 new ConsumerReads(log, reads, localBrokerId, replica, readPermit, settings.rules(), this::locked);

@@ -55,7 +55,8 @@ public final class Mirroring {
                 problems,
                 environment.mirrorSettings(),
                 environment.clock(),
-                environment.loops()));
+                environment.loops(),
+                environment.rules()));
     }
 
     /** Once the ACLs are read, and before the first push. */

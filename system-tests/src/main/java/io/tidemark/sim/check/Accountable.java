@@ -1,6 +1,7 @@
 package io.tidemark.sim.check;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +48,11 @@ final class Accountable {
     private int excusedBatches;
     private boolean recordIsStale;
     private int unawareEpoch = -1;
+    private final List<Truncation> truncations = new ArrayList<>();
+    private Predicate<RecordMark> isCompactedElsewhere = record -> false;
+
+    /** An operator has truncated a mirror at that offset, in that leader epoch. */
+    private record Truncation(int leaderEpoch, long offset) {}
 
     /** Whether a disaster took a copy that had been proved in a leader epoch. */
     @FunctionalInterface
@@ -56,14 +63,23 @@ final class Accountable {
     private static final class Entry {
         private final BatchMark batch;
         private final int committedInEpoch;
+        private final boolean isCopied;
         private long members;
         private long withoutCopy;
         private boolean excused;
+        private boolean isGivenUp;
 
-        private Entry(BatchMark batch, int committedInEpoch, long members) {
+        private Entry(BatchMark batch, PartitionState confirmed, long members) {
             this.batch = batch;
-            this.committedInEpoch = committedInEpoch;
+            this.committedInEpoch = confirmed.leaderEpoch();
+            this.isCopied = confirmed.mirror().isMirror()
+                    || batch.epoch() < confirmed.mirror().firstOwnEpoch();
             this.members = members;
+        }
+
+        /** A mirror's placeholder has no record that could contradict what is written in its place. */
+        private boolean isLostGapFor(BatchMark other) {
+            return excused && isCopied && batch.records().isEmpty() && batch.epoch() != other.epoch();
         }
     }
 
@@ -79,8 +95,13 @@ final class Accountable {
      * @return the committed batch that it contradicts, if it does
      */
     Optional<BatchMark> committed(BatchMark batch, PartitionState confirmed) {
+        if (truncations.stream()
+                .anyMatch(each -> confirmed.leaderEpoch() < each.leaderEpoch && batch.lastOffset() >= each.offset)) {
+            // The replica has yet to learn that an operator gave the batch up.
+            return Optional.empty();
+        }
         List<Entry> there = overlapping(batch);
-        if (there.stream().anyMatch(entry -> agree(entry.batch, batch))) {
+        if (there.stream().anyMatch(entry -> agree(entry.batch, batch) && !entry.isLostGapFor(batch))) {
             return Optional.empty();
         }
         Optional<Entry> standing =
@@ -94,6 +115,32 @@ final class Accountable {
         }
         add(batch, confirmed);
         return Optional.empty();
+    }
+
+    /** If the state orders a mirror's truncation, nobody owes the batches from its offset on any more. */
+    void giveUp(PartitionState state) {
+        Truncation truncation =
+                new Truncation(state.leaderEpoch(), state.mirror().resetOffset());
+        if (state.mirror().mode() == MirrorState.Mode.RESETTING && !truncations.contains(truncation)) {
+            truncations.add(truncation);
+            current.values().forEach(entry -> entry.isGivenUp = entry.batch.lastOffset() >= truncation.offset);
+            current.values().removeIf(entry -> entry.isGivenUp);
+        }
+    }
+
+    /** Whether an operator has ever truncated it. */
+    boolean wasTruncated() {
+        return !truncations.isEmpty();
+    }
+
+    /** Which copied records their source has compacted away: two replicas may have copied a batch before and after that. */
+    void compactedElsewhere(Predicate<RecordMark> isCompacted) {
+        isCompactedElsewhere = isCompacted;
+    }
+
+    /** Whether any batch is neither excused nor given up. */
+    boolean owesAny() {
+        return IntStream.range(0, size()).anyMatch(index -> !isExcused(index));
     }
 
     /** Whether the batch was lost to a disaster, and another was committed in its place. */
@@ -160,7 +207,9 @@ final class Accountable {
             replicas |= bit(id);
         }
         for (Entry entry : current.values()) {
-            boolean isHidden = entry.batch.epoch() < latestEpoch && latestEpoch < entry.committedInEpoch;
+            // A mirror's leader writes no batch of its own, and the longest log of the source's last epoch has all.
+            boolean isHidden =
+                    !entry.isCopied && entry.batch.epoch() < latestEpoch && latestEpoch < entry.committedInEpoch;
             entry.members = isHidden ? 0 : (entry.members & replicas) | ids(state.isr());
             entry.withoutCopy &= ~ids(state.isr());
             settle(entry);
@@ -196,9 +245,9 @@ final class Accountable {
         return inOrder.get(index).batch;
     }
 
-    /** Whether a disaster excuses whoever lacks it. */
+    /** Whether a disaster, or an operator's truncation, excuses whoever lacks it. */
     boolean isExcused(int index) {
-        return inOrder.get(index).excused;
+        return inOrder.get(index).excused || inOrder.get(index).isGivenUp;
     }
 
     /**
@@ -212,10 +261,11 @@ final class Accountable {
         }
         List<RecordMark> owed = new ArrayList<>(batch.records());
         inOrder.subList(index + 1, inOrder.size()).stream()
-                .filter(later -> later.excused)
+                .filter(later -> later.excused || later.isGivenUp)
                 .flatMap(later -> later.batch.records().stream())
                 .forEach(lost -> owed.removeIf(
                         record -> record.offset() < lost.offset() && Objects.equals(record.key(), lost.key())));
+        owed.removeIf(isCompactedElsewhere);
         return new BatchMark(
                 batch.baseOffset(),
                 batch.lastOffset(),
@@ -261,9 +311,11 @@ final class Accountable {
         return offsets;
     }
 
-    /** Whether disasters have excused the record with that value. */
+    /** Whether disasters have excused the record with that value, or a truncation has given it up. */
     boolean isExcused(long offset, String value) {
-        return inOrder.stream().filter(entry -> entry.excused).anyMatch(entry -> entry.batch.holds(offset, value));
+        return inOrder.stream()
+                .filter(entry -> entry.excused || entry.isGivenUp)
+                .anyMatch(entry -> entry.batch.holds(offset, value));
     }
 
     /** How many batches disasters have excused. */
@@ -272,7 +324,7 @@ final class Accountable {
     }
 
     private void add(BatchMark batch, PartitionState confirmed) {
-        Entry entry = new Entry(batch, confirmed.leaderEpoch(), ids(confirmed.isr()));
+        Entry entry = new Entry(batch, confirmed, ids(confirmed.isr()));
         entry.withoutCopy = taken(entry.members, batch, confirmed.leaderEpoch());
         PartitionState before = confirmed;
         for (PartitionState state : states) {

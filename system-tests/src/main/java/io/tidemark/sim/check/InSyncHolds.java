@@ -49,7 +49,7 @@ final class InSyncHolds implements Invariant {
         Accountable committed = look.accountable(partition);
         ReplicaMirror mirror = look.mirrors().of(partition, member.brokerId());
         if (mirror == null) {
-            if (committed.size() > committed.excusedBatches()) {
+            if (committed.owesAny()) {
                 throw new Violation(name(), "I6: broker " + member + " is " + role + " without a log of " + partition);
             }
             return;

@@ -1,9 +1,14 @@
 package io.tidemark.sim.check;
 
 import io.tidemark.core.config.TruncationMode;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.replication.partition.PartitionView.Role;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Checks on each replica that log start, high watermark and log end are in this order; that the high watermark falls
@@ -12,6 +17,11 @@ import java.util.List;
  */
 final class MarksInOrder implements Invariant {
     private final TruncationMode truncation;
+
+    /** By replica and process, how often a mirror has cut below its high watermark while it was being reset. Only looked up. */
+    private final Map<Life, Long> orderedCuts = new HashMap<>();
+
+    private record Life(TopicPartition partition, long processNonce) {}
 
     /**
      * @param truncation truncations are not checked in the mode that is known to lose records
@@ -71,7 +81,13 @@ final class MarksInOrder implements Invariant {
     }
 
     private void checkCuts(ReplicaMirror mirror) {
-        if (mirror.cutsBelowHighWatermark() > 0 && !mirror.wasDamaged()) {
+        Life life = new Life(mirror.partition(), mirror.processNonce());
+        PartitionState state = mirror.state();
+        if (state != null && state.mirror().mode() == MirrorState.Mode.RESETTING) {
+            // The other checks see to it that nothing below the reset's offset is lost.
+            orderedCuts.put(life, mirror.cutsBelowHighWatermark());
+        }
+        if (mirror.cutsBelowHighWatermark() > orderedCuts.getOrDefault(life, 0L) && !mirror.wasDamaged()) {
             throw violation("I1", mirror, "cut its log below its high watermark after clean elections");
         }
     }

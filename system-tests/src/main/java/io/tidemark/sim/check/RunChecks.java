@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class RunChecks {
     private final SortedSet<Integer> unaware = new TreeSet<>();
     private List<Acknowledged> acknowledged = new ArrayList<>();
     private boolean wasRestored;
+    private BiPredicate<TopicPartition, RecordMark> isCompactedElsewhere = (partition, record) -> false;
 
     /**
      * @param tree what ZooKeeper holds; {@link #zooKeeperChanges()} is to be told of its changes
@@ -88,6 +90,11 @@ public final class RunChecks {
     /** The topic may be led by a replica that lacks committed records, whatever the run's settings say. */
     public void allowUnclean(String topic) {
         states.allowUnclean(topic);
+    }
+
+    /** Says which copied records the source of a mirror has compacted away. */
+    public void compactedElsewhere(BiPredicate<TopicPartition, RecordMark> isCompacted) {
+        isCompactedElsewhere = isCompacted;
     }
 
     /** The state of the partition that stands in ZooKeeper; null if there is none. */
@@ -306,7 +313,9 @@ public final class RunChecks {
     public void compareReplicas() {
         for (TopicPartition partition : states.partitions()) {
             if (settings.cleanup().apply(partition) == Cleanup.COMPACT
-                    && excusedRecords().containsKey(partition)) {
+                    && (excusedRecords().containsKey(partition)
+                            || Objects.requireNonNull(accountable.get(partition))
+                                    .wasTruncated())) {
                 // They differ in what they had cleaned for the sake of lost records; all else the invariants have
                 // compared.
                 continue;
@@ -337,6 +346,7 @@ public final class RunChecks {
 
     private void onStep(StateStep step) {
         Accountable each = accountable.computeIfAbsent(step.partition(), this::newAccountable);
+        each.giveUp(step.after());
         boolean isAdoption = step.kind() == StateStep.Kind.CREATED && each.isRecordStale();
         if (step.kind() == StateStep.Kind.FENCED) {
             each.recordWentStale();
@@ -380,9 +390,11 @@ public final class RunChecks {
     }
 
     private Accountable newAccountable(TopicPartition partition) {
-        return new Accountable(
+        Accountable created = new Accountable(
                 settings.cleanup().apply(partition),
                 (brokerId, batch, leaderEpoch) -> isTaken(partition, brokerId, batch, leaderEpoch));
+        created.compactedElsewhere(record -> isCompactedElsewhere.test(partition, record));
+        return created;
     }
 
     private boolean isTaken(TopicPartition partition, int brokerId, BatchMark batch, int leaderEpoch) {

@@ -86,8 +86,13 @@ final class StateSteps implements Invariant {
 
     private void checkEpochs(StateStep step, PartitionState before) {
         PartitionState after = step.after();
+        // A mirror's epochs are raised to a floor that may be only one above its leader epoch.
+        boolean isMirrorsEpoch =
+                (before.mirror().isMirror() || after.mirror().isMirror()) && after.leaderEpoch() > before.leaderEpoch();
         // An adopted partition's leader epoch is far ahead, so a fence may raise only its partition epoch to the floor.
-        boolean jumps = (after.leaderEpoch() > before.leaderEpoch() + 1 || step.kind() == StateStep.Kind.FENCED)
+        boolean jumps = (after.leaderEpoch() > before.leaderEpoch() + 1
+                        || step.kind() == StateStep.Kind.FENCED
+                        || isMirrorsEpoch)
                 && after.partitionEpoch() > before.partitionEpoch()
                 && after.partitionEpoch() <= after.leaderEpoch();
         require(

@@ -127,9 +127,9 @@ final class FaultsCommand implements Callable<Integer> {
         Mix control = fault.mix().with(SafetyRules.ALL).with(Mix.ORDINARY.truncation());
         Optional<String> violated =
                 new SimRun(FaultMix.draw(seed, control), Trace.OFF).run().violated();
-        violated.ifPresent(name ->
-                out.println("VIOLATED " + name + " without a planted fault: replay " + seed + " --transactions-one-in "
-                        + control.transactionsOneIn() + " --tiered-one-in " + control.tieredOneIn()));
+        violated.ifPresent(name -> out.println("VIOLATED " + name + " without a planted fault: replay " + seed
+                + " --transactions-one-in " + control.transactionsOneIn() + " --tiered-one-in " + control.tieredOneIn()
+                + " --mirrored-one-in " + control.mirroredOneIn()));
         return violated.isEmpty();
     }
 

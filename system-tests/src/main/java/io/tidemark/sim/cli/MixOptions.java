@@ -35,7 +35,7 @@ final class MixOptions {
             paramLabel = "FAMILY",
             split = ",",
             description =
-                    "fault families: network, process, disk, zookeeper, clock, operator, reassignment, store, damage, all or none; default: all but damage")
+                    "fault families: network, process, disk, zookeeper, clock, operator, reassignment, store, source, damage, all or none; default: all but damage")
     private List<String> families =
             Mix.ORDINARY.families().stream().map(FaultFamily::text).toList();
 
@@ -69,6 +69,13 @@ final class MixOptions {
             description = "one run in N has tiered topics; 0 for none; default: 3")
     private int tieredOneIn = Mix.ORDINARY.tieredOneIn();
 
+    @Option(
+            names = "--mirrored-one-in",
+            paramLabel = "N",
+            description =
+                    "in one run in N the topic is a mirror, unless every run has groups or transactions; 0 for none; default: 8")
+    private int mirroredOneIn = Mix.ORDINARY.mirroredOneIn();
+
     /** The mix that was asked for. */
     Mix mix() {
         if (steps < 0) {
@@ -83,6 +90,9 @@ final class MixOptions {
         if (tieredOneIn < 0) {
             throw new ParameterException(command.commandLine(), "--tiered-one-in must not be negative");
         }
+        if (mirroredOneIn < 0) {
+            throw new ParameterException(command.commandLine(), "--mirrored-one-in must not be negative");
+        }
         return new Mix(
                 families(),
                 steps,
@@ -90,7 +100,8 @@ final class MixOptions {
                 truncation(),
                 groupsOneIn,
                 transactionsOneIn,
-                tieredOneIn);
+                tieredOneIn,
+                mirroredOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */
@@ -116,6 +127,9 @@ final class MixOptions {
         }
         if (tieredOneIn != Mix.ORDINARY.tieredOneIn()) {
             words.add("--tiered-one-in " + tieredOneIn);
+        }
+        if (mirroredOneIn != Mix.ORDINARY.mirroredOneIn()) {
+            words.add("--mirrored-one-in " + mirroredOneIn);
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {

@@ -53,6 +53,10 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
             words += " --tiered-one-in 1";
             mix = mix.withTieredOneIn(1);
         }
+        if (rule.rule().startsWith("M")) {
+            words += " --mirrored-one-in 1";
+            mix = mix.withMirroredOneIn(1);
+        }
         return new PlantedFault(rule.name(), rule.fault(), rule.rule(), words, mix);
     }
 }

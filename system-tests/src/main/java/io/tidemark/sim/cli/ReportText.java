@@ -3,6 +3,7 @@ package io.tidemark.sim.cli;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.mirror.MirrorCoverage;
 import io.tidemark.sim.run.RunCounts;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.RunResult;
@@ -55,6 +56,7 @@ final class ReportText {
         addCounts(lines, sum.groups(), Coverage.values(), Coverage::text);
         addCounts(lines, sum.transactions(), TxnCoverage.values(), TxnCoverage::text);
         addCounts(lines, sum.tiers(), TierCoverage.values(), TierCoverage::text);
+        addCounts(lines, sum.mirrors(), MirrorCoverage.values(), MirrorCoverage::text);
         if (sum.quotas().runs() > 0) {
             lines.add("in all: " + sum.quotas().runs() + " runs with quotas, "
                     + sum.quotas().throttledProduce() + " with a throttled produce, "
@@ -92,6 +94,9 @@ final class ReportText {
         JsonObject tiers = new JsonObject();
         report.sum().tiers().forEach((what, count) -> tiers.addProperty(what.name(), count));
         json.add("tiers", tiers);
+        JsonObject mirrors = new JsonObject();
+        report.sum().mirrors().forEach((what, count) -> mirrors.addProperty(what.name(), count));
+        json.add("mirrors", mirrors);
         JsonObject quotas = new JsonObject();
         quotas.addProperty("runs", report.sum().quotas().runs());
         quotas.addProperty("throttledProduce", report.sum().quotas().throttledProduce());

@@ -15,6 +15,8 @@ public enum FaultFamily {
     REASSIGNMENT,
     /** The object store of tiered topics. */
     STORE,
+    /** The source of a mirror. */
+    SOURCE,
     /** Bits that turn over on disks. Not in the ordinary mix: reads of an active segment are not checked, and runs show that. */
     DAMAGE;
 

@@ -121,8 +121,18 @@ public final class FaultMix {
         SimPlan monitored = mix.families().containsAll(UnresponsiveMix.FAMILIES)
                 ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
                 : restoring;
-        SimPlan whole =
-                TxnMix.over(GroupMix.over(monitored, mix, chance.fork("groups")), mix, chance.fork("transactions"));
+        return MirrorMix.isDrawn(mix, chance.fork("mirrored"))
+                ? withMirror(monitored, mix, chance)
+                : withWorkloads(monitored, mix, chance);
+    }
+
+    private static SimPlan withMirror(SimPlan plan, Mix mix, SeededRandomness chance) {
+        SimPlan racked = withRacks(withSlowIo(plan, mix, chance.fork("slow io")), chance.fork("racks"));
+        return MirrorMix.over(TierMix.over(racked, mix, chance.fork("tiering")), mix, chance.fork("mirrors"));
+    }
+
+    private static SimPlan withWorkloads(SimPlan plan, Mix mix, SeededRandomness chance) {
+        SimPlan whole = TxnMix.over(GroupMix.over(plan, mix, chance.fork("groups")), mix, chance.fork("transactions"));
         SimPlan backedUp = RestoreMix.beforeInternalTopics(whole, chance.fork("early backups"));
         SimPlan clocked = ClockMix.over(backedUp, mix, chance.fork("clocks"));
         SimPlan looped = withLoops(withSlowIo(clocked, mix, chance.fork("slow io")), chance.fork("coordinator loops"));

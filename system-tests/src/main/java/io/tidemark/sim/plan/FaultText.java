@@ -67,6 +67,7 @@ public final class FaultText {
         List.of(MoveRequest.Plain.values()).forEach(plain -> readers.put(plain.text(), w -> plain));
         readers.put("reassignment", w -> w.oneOf(MoveRequest.Alter.values(), MoveRequest.Alter::word));
         tiers(readers);
+        mirrors(readers);
         return Collections.unmodifiableSortedMap(readers);
     }
 
@@ -79,6 +80,17 @@ public final class FaultText {
                         lasts(w)));
         readers.put("trim", w -> new TierFault.Trim(permille(w)));
         readers.put("tiered-topic", w -> w.oneOf(TierFault.Change.values(), TierFault.Change::word));
+    }
+
+    private static void mirrors(SortedMap<String, Function<Words, SimFault>> readers) {
+        readers.put("source", w -> {
+            MirrorFault.Trouble trouble = w.oneOf(MirrorFault.Trouble.values(), MirrorFault::word);
+            return new MirrorFault.AtSource(trouble, trouble.lasts() ? lasts(w) : 0);
+        });
+        readers.put("link", w -> {
+            MirrorFault.Action action = w.oneOf(MirrorFault.Action.values(), MirrorFault::word);
+            return new MirrorFault.OfLink(action, action.lasts() ? lasts(w) : 0);
+        });
     }
 
     private static MoveRequest.Reassign reassign(Words words) {

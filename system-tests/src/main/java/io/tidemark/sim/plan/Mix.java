@@ -17,6 +17,7 @@ import java.util.TreeSet;
  * @param groupsOneIn one plan in so many has consumer groups; 0 for none
  * @param transactionsOneIn the same for transactions
  * @param tieredOneIn the same for tiered topics
+ * @param mirroredOneIn the same for a topic that is a mirror
  */
 public record Mix(
         SortedSet<FaultFamily> families,
@@ -25,7 +26,8 @@ public record Mix(
         TruncationMode truncation,
         int groupsOneIn,
         int transactionsOneIn,
-        int tieredOneIn) {
+        int tieredOneIn,
+        int mirroredOneIn) {
     /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
@@ -34,11 +36,12 @@ public record Mix(
             TruncationMode.LEADER_EPOCH,
             10,
             10,
-            3);
+            3,
+            8);
 
-    /** Without groups, transactions and tiered topics. */
+    /** Without groups, transactions, tiered topics and mirrors. */
     public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-        this(families, steps, rules, truncation, 0, 0, 0);
+        this(families, steps, rules, truncation, 0, 0, 0, 0);
     }
 
     public Mix {
@@ -50,21 +53,28 @@ public record Mix(
 
     /** The same under other rules. */
     public Mix with(SafetyRules otherRules) {
-        return new Mix(families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn);
+        return new Mix(
+                families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn);
     }
 
     /** The same with transactions in one plan in so many. */
     public Mix withTransactionsOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn);
+        return new Mix(families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn);
     }
 
     /** The same with tiered topics in one plan in so many. */
     public Mix withTieredOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, plans);
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, plans, mirroredOneIn);
+    }
+
+    /** The same with a mirror in one plan in so many. */
+    public Mix withMirroredOneIn(int plans) {
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans);
     }
 
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
-        return new Mix(families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn, tieredOneIn);
+        return new Mix(
+                families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn);
     }
 }

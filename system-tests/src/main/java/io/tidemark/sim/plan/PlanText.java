@@ -18,6 +18,7 @@ import java.util.Optional;
  * coordinator-loops 3                                   # of each coordinator; otherwise 1
  * racks 2                                               # of brokers and consumers; otherwise none
  * tiering part 400 block 150 page 3 catch-up 900 cache 8192 upload 50ms local 1 0ms
+ * mirror-of kafka-4 first-epoch 0 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
  * without FETCH_IN_ONE_EPOCH                            # a planted fault; any number of these
  * client 0 acks all idempotence off partition 0 rate 5  # records a second
  * quota at 100ms each client produce 300 fetch 0        # bytes a second; 0 for no quota
@@ -63,6 +64,7 @@ public final class PlanText {
             line(text, "racks " + plan.racks());
         }
         plan.tiering().ifPresent(tiering -> line(text, tiering.text()));
+        plan.mirroring().ifPresent(mirroring -> line(text, mirroring.text()));
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
@@ -114,6 +116,7 @@ public final class PlanText {
         private int coordinatorLoops = 1;
         private int racks;
         private Optional<TierPlan> tiering = Optional.empty();
+        private Optional<MirrorPlan> mirroring = Optional.empty();
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
@@ -129,7 +132,8 @@ public final class PlanText {
                     coordinatorLoops,
                     racks,
                     quotas,
-                    tiering);
+                    tiering,
+                    mirroring);
         }
 
         void read(Words words) {
@@ -141,6 +145,8 @@ public final class PlanText {
                 racks = words.number(1, MOST_RACKS);
             } else if (words.take("tiering")) {
                 tiering = Optional.of(TierPlan.read(words));
+            } else if (words.take("mirror-of")) {
+                mirroring = Optional.of(MirrorPlan.read(words));
             } else if (words.take("without")) {
                 waived.add(words.oneOf(SafetyRule.values(), SafetyRule::name));
             } else if (words.take("client")) {

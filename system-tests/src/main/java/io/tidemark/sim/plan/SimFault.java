@@ -12,7 +12,8 @@ public sealed interface SimFault
                 ClockFault,
                 OperatorRequest,
                 MoveRequest,
-                TierFault {
+                TierFault,
+                MirrorFault {
     FaultFamily family();
 
     /** How long it lasts, or the process that it ends stays away, by the world's clock; 0 if it is over at once. */

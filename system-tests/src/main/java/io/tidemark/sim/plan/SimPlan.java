@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param racks over which brokers and consumers are spread, so that consumers read from followers; 0 for none
  * @param quotas in the order of their times
  * @param tiering empty if brokers have no store
+ * @param mirroring empty unless the topic is a mirror; then there are no clients, members or transactions
  */
 public record SimPlan(
         long seed,
@@ -32,7 +33,8 @@ public record SimPlan(
         int coordinatorLoops,
         int racks,
         List<QuotaStep> quotas,
-        Optional<TierPlan> tiering) {
+        Optional<TierPlan> tiering,
+        Optional<MirrorPlan> mirroring) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -41,7 +43,20 @@ public record SimPlan(
             List<TimedFault> faults,
             List<ClientPlan> clients,
             long lengthMs) {
-        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of(), 1, 0, List.of(), Optional.empty());
+        this(
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                List.of(),
+                List.of(),
+                1,
+                0,
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public SimPlan {
@@ -69,7 +84,8 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 quotas,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same with other clients. */
@@ -86,7 +102,8 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 quotas,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same, longer or shorter. */
@@ -103,7 +120,8 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 quotas,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same with other members. */
@@ -120,7 +138,8 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 quotas,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same with other clients of transactions. */
@@ -137,13 +156,26 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 quotas,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same with more or fewer loops. */
     public SimPlan withCoordinatorLoops(int other) {
         return new SimPlan(
-                seed, shape, rules, faults, clients, lengthMs, members, transactions, other, racks, quotas, tiering);
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                members,
+                transactions,
+                other,
+                racks,
+                quotas,
+                tiering,
+                mirroring);
     }
 
     /** The same with more or fewer racks. */
@@ -160,7 +192,8 @@ public record SimPlan(
                 coordinatorLoops,
                 other,
                 quotas,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same with other quotas. */
@@ -177,7 +210,8 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 other,
-                tiering);
+                tiering,
+                mirroring);
     }
 
     /** The same with other tiering. */
@@ -194,6 +228,25 @@ public record SimPlan(
                 coordinatorLoops,
                 racks,
                 quotas,
+                other,
+                mirroring);
+    }
+
+    /** The same with another source. */
+    public SimPlan withMirroring(Optional<MirrorPlan> other) {
+        return new SimPlan(
+                seed,
+                shape,
+                rules,
+                faults,
+                clients,
+                lengthMs,
+                members,
+                transactions,
+                coordinatorLoops,
+                racks,
+                quotas,
+                tiering,
                 other);
     }
 }

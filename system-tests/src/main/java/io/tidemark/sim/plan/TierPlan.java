@@ -50,6 +50,10 @@ public record TierPlan(
         return new TierPlan(sizes, uploadMs, local, retention, unclean, 0, Finale.NONE);
     }
 
+    TierPlan withoutFinale() {
+        return new TierPlan(sizes, uploadMs, local, retention, unclean, flakyPermille, Finale.NONE);
+    }
+
     String text() {
         return "tiering part " + sizes.partBytes + " block " + sizes.blockBytes + " page " + sizes.pageParts
                 + " catch-up "

@@ -9,8 +9,10 @@ import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.SimZooKeeperBackups;
+import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.DiskFault;
+import io.tidemark.sim.plan.MirrorFault;
 import io.tidemark.sim.plan.MoveRequest;
 import io.tidemark.sim.plan.NetworkFault;
 import io.tidemark.sim.plan.OperatorRequest;
@@ -37,6 +39,7 @@ final class FaultStriker {
     private final SimWorld world;
     private final SimCluster cluster;
     private final Optional<TierWorkload> tiers;
+    private final Optional<MirrorWorkload> mirrors;
     private final ClusterLevers levers;
     private final Roles roles;
     private final Reassigner reassigner;
@@ -49,8 +52,9 @@ final class FaultStriker {
     private int cuts;
     private int others;
 
-    FaultStriker(SimWorld world, SimCluster cluster, Optional<TierWorkload> tiers) {
+    FaultStriker(SimWorld world, SimCluster cluster, Optional<TierWorkload> tiers, Optional<MirrorWorkload> mirrors) {
         this.tiers = tiers;
+        this.mirrors = mirrors;
         this.world = world;
         this.cluster = cluster;
         this.levers = new ClusterLevers(cluster);
@@ -59,6 +63,8 @@ final class FaultStriker {
         this.roles = new Roles(cluster, levers);
         this.links = new TroubledLinks(cluster::disturb);
         this.serving = new ServingCheck(cluster, levers, roles);
+        // A mirror begins leader epochs for reasons of its own, so no fault is alone.
+        mirrors.ifPresent(workload -> serving.end());
     }
 
     /** Sets the timers of all faults, from this moment on. */
@@ -114,6 +120,11 @@ final class FaultStriker {
             onMove(request);
         } else if (fault instanceof TierFault tier) {
             tiers.ifPresent(workload -> onTier(tier, workload));
+        } else if (fault instanceof MirrorFault mirror) {
+            mirrors.ifPresent(workload -> {
+                others++;
+                lasting(fault, workload.strike(mirror));
+            });
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.mirror.MirrorCoverage;
 import io.tidemark.sim.quota.QuotaCounts;
 import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  * @param fromFollowers records that followers gave to consumers
  * @param quotas runs with them, and those in which they held a request back
  * @param tiers what happened to tiered topics
+ * @param mirrors the same for mirrors
  */
 public record RunCounts(
         long events,
@@ -39,10 +41,25 @@ public record RunCounts(
         SortedMap<TxnCoverage, Long> transactions,
         long fromFollowers,
         QuotaCounts quotas,
-        SortedMap<TierCoverage, Long> tiers) {
+        SortedMap<TierCoverage, Long> tiers,
+        SortedMap<MirrorCoverage, Long> mirrors) {
     /** Nothing happened yet. */
     public static final RunCounts NONE = new RunCounts(
-            0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE, new TreeMap<>());
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            0,
+            QuotaCounts.NONE,
+            new TreeMap<>(),
+            new TreeMap<>());
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
@@ -60,7 +77,8 @@ public record RunCounts(
                 sum(transactions, other.transactions),
                 fromFollowers + other.fromFollowers,
                 quotas.plus(other.quotas),
-                sum(tiers, other.tiers));
+                sum(tiers, other.tiers),
+                sum(mirrors, other.mirrors));
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.mirror.MirrorCoverage;
 import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.time.Duration;
@@ -22,6 +23,9 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
 
     /** So many runs with groups, transactions, quotas or tiered topics show everything that is counted of them. */
     private static final int RUNS_FOR_COVERAGE = 50;
+
+    /** Runs with a mirror differ more from each other. */
+    private static final int MIRROR_RUNS_FOR_COVERAGE = 200;
 
     /**
      * What runs have to show on average, lest many runs show nothing.
@@ -67,6 +71,11 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
         if (sum.tiers().getOrDefault(TierCoverage.RUNS, 0L) >= RUNS_FOR_COVERAGE) {
             Stream.of(TierCoverage.values())
                     .filter(what -> !sum.tiers().containsKey(what))
+                    .forEach(what -> missed.add("no " + what.text()));
+        }
+        if (sum.mirrors().getOrDefault(MirrorCoverage.RUNS, 0L) >= MIRROR_RUNS_FOR_COVERAGE) {
+            Stream.of(MirrorCoverage.values())
+                    .filter(what -> !sum.mirrors().containsKey(what))
                     .forEach(what -> missed.add("no " + what.text()));
         }
         if (sum.quotas().runs() >= RUNS_FOR_COVERAGE

@@ -26,6 +26,7 @@ import io.tidemark.sim.client.WorkloadCounts;
 import io.tidemark.sim.client.WorkloadSettings;
 import io.tidemark.sim.client.WorkloadSettings.Keys;
 import io.tidemark.sim.groups.GroupWorkload;
+import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.ClusterShape;
@@ -62,7 +63,9 @@ public final class SimRun {
     private final SimWorld world;
     private final SimCluster cluster;
     private final Optional<TierWorkload> tiers;
+    private final Optional<MirrorWorkload> mirrors;
     private final Topics topics;
+    private final ClientSite site;
     private final FaultStriker striker;
     private final FollowerReadCheck followerReads;
     private final SimQuotas quotas;
@@ -81,10 +84,10 @@ public final class SimRun {
         Racks racks = racks();
         this.tiers = plan.tiering().map(tiering -> new TierWorkload(cluster, store.orElseThrow(), tiering, racks));
         this.topics = tiers.map(TierWorkload::topics).orElseGet(() -> Topics.untiered(cluster));
-        this.striker = new FaultStriker(world, cluster, tiers);
+        this.mirrors = plan.mirroring().map(mirroring -> new MirrorWorkload(cluster, plan, tiers));
+        this.striker = new FaultStriker(world, cluster, tiers, mirrors);
         this.quotas = new SimQuotas(world, cluster.hosts(), plan.quotas());
-        ClientSite site =
-                new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks, quotas);
+        this.site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks, quotas);
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
         this.transactions = new TxnWorkload(cluster, site, topics);
@@ -115,7 +118,9 @@ public final class SimRun {
                 ? settings.upkeep().withClockTick(CLOCK_TICK).withRetentionCheck(RETENTION_CHECK)
                 : settings.upkeep();
         return settings.withUpkeep(
-                plan.tiering().isPresent() ? upkeep.withRetentionCheck(TierSetup.RETENTION_CHECK) : upkeep);
+                plan.tiering().isPresent() || plan.mirroring().isPresent()
+                        ? upkeep.withRetentionCheck(TierSetup.RETENTION_CHECK)
+                        : upkeep);
     }
 
     private static SimSettings workloadSettings(SimPlan plan) {
@@ -147,39 +152,62 @@ public final class SimRun {
         try {
             cluster.startAll(STARTED);
             tiers.ifPresent(TierWorkload::prepare);
-            topics.create(new TopicSpec(
-                    SimCluster.PARTITION.topic(),
-                    partitions(plan.clients()),
-                    plan.shape().brokers(),
-                    configs(plan.shape())));
-            if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.EarlyBackup)) {
-                if (!plan.transactions().isEmpty()) {
-                    transactions.createTopics();
-                }
-                striker.backUpEarly();
-            }
-            groups.prepare();
-            if (!plan.transactions().isEmpty()) {
-                transactions.prepare();
-                transactions.prepareOffsets();
-            }
-            striker.begin(plan.faults());
-            quotas.start();
-            workload.start();
-            groups.start();
-            plan.transactions().forEach(transactions::start);
-            tiers.ifPresent(TierWorkload::start);
-            cluster.run(Duration.ofMillis(plan.lengthMs()));
-            tiers.ifPresent(TierWorkload::stop);
-            workload.stop();
-            transactions.stop();
-            striker.end();
-            cluster.healAndStart(LONGEST_DRAIN);
-            drainAndJudge();
+            mirrors.ifPresentOrElse(this::playMirror, this::play);
         } catch (RuntimeException | AssertionError e) {
             return new RunResult.Violated(counts(), ViolationName.of(e), firstLine(e), world.trace());
         }
         return new RunResult.Clean(counts(), world.digest());
+    }
+
+    private void play() {
+        topics.create(new TopicSpec(
+                SimCluster.PARTITION.topic(),
+                partitions(plan.clients()),
+                plan.shape().brokers(),
+                configs(plan.shape())));
+        if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.EarlyBackup)) {
+            if (!plan.transactions().isEmpty()) {
+                transactions.createTopics();
+            }
+            striker.backUpEarly();
+        }
+        groups.prepare();
+        if (!plan.transactions().isEmpty()) {
+            transactions.prepare();
+            transactions.prepareOffsets();
+        }
+        striker.begin(plan.faults());
+        quotas.start();
+        workload.start();
+        groups.start();
+        plan.transactions().forEach(transactions::start);
+        tiers.ifPresent(TierWorkload::start);
+        cluster.run(Duration.ofMillis(plan.lengthMs()));
+        tiers.ifPresent(TierWorkload::stop);
+        workload.stop();
+        transactions.stop();
+        striker.end();
+        cluster.healAndStart(LONGEST_DRAIN);
+        drainAndJudge();
+    }
+
+    private void playMirror(MirrorWorkload mirror) {
+        mirror.prepare(configs(plan.shape()));
+        striker.begin(plan.faults());
+        mirror.start(site);
+        tiers.ifPresent(TierWorkload::start);
+        cluster.run(Duration.ofMillis(plan.lengthMs()));
+        tiers.ifPresent(TierWorkload::stop);
+        striker.end();
+        mirror.stop();
+        cluster.healAndStart(LONGEST_DRAIN);
+        cluster.await("moves have left nothing behind", () -> needsOperator() || striker.areMovesDone(), LONGEST_DRAIN);
+        mirror.finish(this::needsOperator);
+        if (!needsOperator()) {
+            cluster.checks().compareReplicas();
+            isJudged = cluster.checks().excused() == 0;
+            tiers.ifPresent(TierWorkload::finish);
+        }
     }
 
     private Workload workload(ClientSite site, List<ClientPlan> clients) {
@@ -261,8 +289,9 @@ public final class SimRun {
         WorkloadCounts clients = workload.counts();
         return new RunCounts(
                 world.events(),
-                clients.sent(),
-                clients.acknowledged(),
+                clients.sent() + mirrors.map(MirrorWorkload::sent).orElse(0L),
+                clients.acknowledged()
+                        + mirrors.map(MirrorWorkload::acknowledged).orElse(0L),
                 striker.crashes(),
                 striker.cuts(),
                 striker.others(),
@@ -273,6 +302,7 @@ public final class SimRun {
                 transactions.counts(),
                 followerReads.records(),
                 quotas.counts(),
-                tiers.map(TierWorkload::counts).orElseGet(TreeMap::new));
+                tiers.map(TierWorkload::counts).orElseGet(TreeMap::new),
+                mirrors.map(MirrorWorkload::counts).orElseGet(TreeMap::new));
     }
 }

@@ -44,6 +44,11 @@ final class TierChecks implements Topics, SimBucket.Observer {
         }
     }
 
+    /** Somebody else creates the topic, with a tier and without retention. */
+    void expect(String topic) {
+        retentions.put(topic, TierPlan.Limit.NONE);
+    }
+
     @Override
     public OptionalLong tierStart(TopicPartition partition) {
         TieredLog log = logs.get(partition);

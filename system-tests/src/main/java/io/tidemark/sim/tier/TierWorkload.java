@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The tiered topics of a run: one more topic with its producer and operator, a reader of old records, and the checks at the end (R10). */
@@ -78,6 +80,22 @@ public final class TierWorkload {
     /** Creates topics with a tier, unless they are compacted. */
     public Topics topics() {
         return checks;
+    }
+
+    /**
+     * Checks a topic that a link will create, and returns its settings with a tier.
+     *
+     * @param sourceStarts by partition, below which the source has given up its records
+     */
+    public SortedMap<String, String> tierMirror(
+            String topic, SortedMap<String, String> configs, ToLongFunction<TopicPartition> sourceStarts) {
+        checks.expect(topic);
+        cluster.world()
+                .afterEach(() -> checks.logs().stream()
+                        .filter(log -> log.partition().topic().equals(topic))
+                        .forEach(log -> log.oracle().release(sourceStarts.applyAsLong(log.partition()))));
+        return new TreeMap<>(
+                TierSetup.tiered(new TopicSpec(topic, 1, 1, configs), plan).configs());
     }
 
     public TierOperator operator() {

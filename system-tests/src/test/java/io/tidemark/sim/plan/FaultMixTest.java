@@ -20,7 +20,8 @@ final class FaultMixTest {
                     Mix.ORDINARY.steps(),
                     SafetyRules.ALL,
                     TruncationMode.LEADER_EPOCH)
-            .withTieredOneIn(3);
+            .withTieredOneIn(3)
+            .withMirroredOneIn(8);
 
     // Fails if: FaultMix.draw() takes its chance from anything but the seed
     @Test

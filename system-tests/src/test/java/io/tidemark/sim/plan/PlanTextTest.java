@@ -73,7 +73,9 @@ final class PlanTextTest {
             MoveRequest.Alter.HARD_PAUSE,
             new TierFault.Outage(SimStore.Outage.HUNG, Optional.of(TWO), 80),
             new TierFault.Trim(500),
-            TierFault.Change.STOP_COPYING);
+            TierFault.Change.STOP_COPYING,
+            new MirrorFault.AtSource(MirrorFault.Trouble.STALE, 90),
+            new MirrorFault.OfLink(MirrorFault.Action.PROMOTE, 0));
 
     // Failing seeds are kept: a plan outlives the draws only if its text is the whole of it.
     // Fails if: PlanText.write() leaves out the clients

@@ -113,7 +113,21 @@ final class SeedPoolTest {
         // given
         RunReport.Floors floors = new RunReport.Floors(10, 5, 3, 2);
         RunCounts sum = new RunCounts(
-                20, 30, 9, 2, 4, 0, 4, 0, 0, new TreeMap<>(), new TreeMap<>(), 0, QuotaCounts.NONE, new TreeMap<>());
+                20,
+                30,
+                9,
+                2,
+                4,
+                0,
+                4,
+                0,
+                0,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                0,
+                QuotaCounts.NONE,
+                new TreeMap<>(),
+                new TreeMap<>());
 
         // then
         assertThat(new RunReport(2, sum, List.of(), Duration.ofSeconds(1)).missed(floors))
@@ -157,6 +171,7 @@ final class SeedPoolTest {
                         new TreeMap<>(),
                         0,
                         QuotaCounts.NONE,
+                        new TreeMap<>(),
                         new TreeMap<>()),
                 seed);
     }

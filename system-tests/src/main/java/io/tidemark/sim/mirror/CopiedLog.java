@@ -1,0 +1,266 @@
+package io.tidemark.sim.mirror;
+
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.check.ReplicaMirror;
+import io.tidemark.sim.mirror.SourceHistory.Batch;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One partition that is or was a mirror: its replicas are checked against the source's history after each event (M1, M2, M6, M7). */
+final class CopiedLog {
+    private final SimCluster cluster;
+    private final TopicPartition partition;
+    private final SourceHistory history;
+    private final boolean isCompacted;
+    private final Counts counts;
+    private final SortedMap<Integer, Seen> seen = new TreeMap<>();
+    private final SortedSet<UUID> topicIds = new TreeSet<>();
+    private MirrorState last = MirrorState.NONE;
+    private int firstOwnEpoch = Integer.MAX_VALUE;
+    private boolean wasTruncated;
+
+    /** What was last seen of a replica. */
+    private static final class Seen {
+        private int generation = -1;
+        private int batches;
+        private int ledIn = -1;
+
+        /** From here on its batches were seen as it copied them, so its own cleaner has not touched them. */
+        private long copiedFrom;
+    }
+
+    CopiedLog(SimCluster cluster, TopicPartition partition, SourceHistory history, boolean isCompacted, Counts counts) {
+        this.cluster = cluster;
+        this.partition = partition;
+        this.history = history;
+        this.isCompacted = isCompacted;
+        this.counts = counts;
+    }
+
+    TopicPartition partition() {
+        return partition;
+    }
+
+    SourceHistory history() {
+        return history;
+    }
+
+    boolean isCompacted() {
+        return isCompacted;
+    }
+
+    /** As ZooKeeper last had it. */
+    MirrorState state() {
+        return last;
+    }
+
+    /** Empty unless the broker that ZooKeeper names leads. */
+    Optional<Partition> leader() {
+        return cluster.currentLeader(partition);
+    }
+
+    /** Whether it ever took writes; a restore of ZooKeeper may have made it a mirror again. */
+    boolean wasSwitched() {
+        return firstOwnEpoch < Integer.MAX_VALUE;
+    }
+
+    boolean isOwn(int epoch) {
+        return epoch >= firstOwnEpoch;
+    }
+
+    /** Whether nothing that was committed here was ever removed from the end of the log. */
+    boolean hasOnlyGrown() {
+        return !wasTruncated && isIntact();
+    }
+
+    /** Whether no disaster has taken a committed batch. */
+    boolean isIntact() {
+        return cluster.checks().isIntact(partition);
+    }
+
+    /** Whether a record with that key was committed after the switch. */
+    boolean isWrittenHere(@Nullable String key) {
+        return cluster.checks().committed(partition, 0).stream()
+                .filter(batch -> isOwn(batch.epoch()))
+                .flatMap(batch -> batch.records().stream())
+                .anyMatch(record -> Objects.equals(record.key(), key));
+    }
+
+    /** The records below it may be deleted here. */
+    long releasedBelow() {
+        return topicIds.stream().mapToLong(history::highestStart).max().orElse(0);
+    }
+
+    /** Whether a replica may lack that copied record, although no later one of its key is in its log. */
+    boolean mayBeCompactedAway(RecordMark record) {
+        return history.holding(record).stream().anyMatch(batch -> batch.compacted.contains(record.offset()));
+    }
+
+    /** Whether the record is a tombstone, or one of its key was committed after it. */
+    boolean isDeleted(RecordMark record) {
+        return cluster.checks().committed(partition, 0).stream()
+                .flatMap(batch -> batch.records().stream())
+                .anyMatch(later -> later.value() == null
+                        && later.offset() >= record.offset()
+                        && Objects.equals(later.key(), record.key()));
+    }
+
+    /** @param onStop hears the reason of each stop */
+    void afterEvent(Consumer<String> onStop) {
+        PartitionState recorded = cluster.checks().recorded(partition);
+        if (recorded != null && !recorded.mirror().equals(last)) {
+            onRecorded(recorded.mirror(), onStop);
+        }
+        for (ReplicaMirror replica : cluster.checks().mirrors().of(partition)) {
+            PartitionState state = replica.state();
+            // One without a role may not have carried out a truncation yet.
+            PartitionView view = replica.view();
+            if (view != null
+                    && view.role() != PartitionView.Role.NONE
+                    && state != null
+                    && state.mirror().mode() != MirrorState.Mode.NONE) {
+                follow(replica, state, seen.computeIfAbsent(replica.brokerId(), unseen -> new Seen()));
+            }
+        }
+    }
+
+    private void onRecorded(MirrorState state, Consumer<String> onStop) {
+        topicIds.add(state.sourceTopicId());
+        boolean isNews = state.mode() != last.mode();
+        counts.addIf(state.startOffset() > last.startOffset(), MirrorCoverage.RESTARTS);
+        counts.addIf(isNews && state.mode() == MirrorState.Mode.RESETTING, MirrorCoverage.TRUNCATIONS);
+        wasTruncated |= state.mode() == MirrorState.Mode.RESETTING;
+        last = state;
+        if (state.isSwitched()) {
+            firstOwnEpoch = Math.min(firstOwnEpoch, state.firstOwnEpoch());
+        }
+        if (isNews && state.mode() == MirrorState.Mode.STOPPED) {
+            counts.add(MirrorCoverage.STOPS);
+            onStop.accept(state.reason());
+        }
+        checkStart("the controller starts " + partition, state.startOffset());
+    }
+
+    private void checkStart(String who, long offset) {
+        if (offset > 0 && offset > releasedBelow()) {
+            throw MirrorRule.M6.violation(
+                    who + " at " + offset + ", and the source has the records from " + releasedBelow() + " on");
+        }
+    }
+
+    private void follow(ReplicaMirror replica, PartitionState state, Seen before) {
+        // The checks of tiers see what a tiered replica may evict.
+        if (!state.tier().isTiered() && replica.startOffset() > 0) {
+            checkStart(who(replica) + " starts", replica.startOffset());
+        }
+        boolean isWriter =
+                before.generation == replica.generation() && replica.leads() && before.ledIn == state.leaderEpoch();
+        if (before.generation != replica.generation()) {
+            before.generation = replica.generation();
+            before.batches = 0;
+        }
+        List<BatchMark> batches = replica.batches();
+        for (; before.batches < batches.size(); before.batches++) {
+            BatchMark batch = batches.get(before.batches);
+            if (isWriter) {
+                checkWriter(replica, state, batch);
+            }
+            Optional<Batch> original = original(replica, batch);
+            if (isWriter && state.mirror().isMirror()) {
+                count(batch, original);
+                original.ifPresent(
+                        found -> checkContinues(replica, batches.subList(0, before.batches), found, before.copiedFrom));
+            }
+            counts.addIf(replica.leads() && isOwn(batch.epoch()) && batch.transaction() != null, MirrorCoverage.ABORTS);
+        }
+        before.copiedFrom = isWriter ? before.copiedFrom : replica.logEnd();
+        before.ledIn = replica.leads() ? state.leaderEpoch() : -1;
+    }
+
+    private void checkWriter(ReplicaMirror leader, PartitionState state, BatchMark batch) {
+        boolean isOfItsEpoch = batch.epoch() >= state.leaderEpoch();
+        String what = who(leader) + " appends " + batch.text() + " of epoch " + batch.epoch() + " in leader epoch "
+                + state.leaderEpoch();
+        if (isOfItsEpoch && state.mirror().isMirror() && history.original(batch).isPresent()) {
+            throw MirrorRule.M7.violation(what + ", which is not above the source's");
+        }
+        boolean mayCopy = state.mirror().mode() == MirrorState.Mode.COPYING;
+        if (isOfItsEpoch ? state.mirror().isMirror() : !mayCopy) {
+            throw MirrorRule.M2.violation(
+                    what + " and the mode " + state.mirror().mode());
+        }
+    }
+
+    /** Empty for a batch of this cluster, and for one without records. */
+    private Optional<Batch> original(ReplicaMirror replica, BatchMark batch) {
+        Optional<Batch> original = batch.records().isEmpty() ? Optional.empty() : history.original(batch);
+        boolean isCopy = isCompacted
+                ? original.isPresent() || batch.records().isEmpty()
+                : original.filter(found -> found.mark.isSame(batch)).isPresent();
+        if (!isCopy && !isOwn(batch.epoch())) {
+            throw MirrorRule.M1.violation(who(replica) + " has " + batch.text() + " of epoch " + batch.epoch()
+                    + ", which the source never committed");
+        }
+        return original;
+    }
+
+    /** The batch follows the leader's last copied one in one branch of the history, and what the leader lacks between them is compacted. */
+    private void checkContinues(ReplicaMirror leader, List<BatchMark> earlier, Batch original, long copiedFrom) {
+        BatchMark before = earlier.stream()
+                .filter(batch -> !batch.records().isEmpty())
+                .reduce((one, next) -> next)
+                .orElse(null);
+        long from = Math.max(leader.startOffset(), before == null ? 0 : before.lastOffset() + 1);
+        Batch each = original;
+        for (; each != null && each.mark.lastOffset() >= from; each = each.previous) {
+            for (RecordMark record : each.mark.records()) {
+                BatchMark held = leader.at(record.offset());
+                boolean isOwed =
+                        record.offset() >= Math.max(from, copiedFrom) && !each.compacted.contains(record.offset());
+                if (isOwed && !history.isAmbiguous() && (held == null || held.recordAt(record.offset()) == null)) {
+                    throw MirrorRule.M1.violation(who(leader) + " has skipped " + record);
+                }
+            }
+        }
+        // Nobody can compare records that the source has deleted, or tell topics without ids apart.
+        boolean isComparable = before != null
+                && before.lastOffset() >= history.startOffset()
+                && before.lastOffset() >= leader.startOffset()
+                && !history.isAmbiguous();
+        if (before != null && isComparable && (each == null || !each.isOriginalOf(before))) {
+            throw MirrorRule.M1.violation(who(leader) + " appends " + original.mark.text() + " to " + before.text()
+                    + ", which the source had lost when it wrote that");
+        }
+    }
+
+    private void count(BatchMark batch, Optional<Batch> original) {
+        counts.addIf(original.isPresent(), MirrorCoverage.BATCHES);
+        counts.addIf(original.filter(Batch::isMarker).isPresent(), MirrorCoverage.MARKERS);
+        counts.addIf(
+                original.filter(found ->
+                                found.mark.records().size() > batch.records().size())
+                        .isPresent(),
+                MirrorCoverage.COMPACTED);
+        counts.addIf(batch.records().isEmpty(), MirrorCoverage.PLACEHOLDERS);
+        counts.addIf(batch.lastOffset() - batch.baseOffset() == Integer.MAX_VALUE, MirrorCoverage.WIDE_GAPS);
+    }
+
+    private String who(ReplicaMirror replica) {
+        return "broker " + replica.brokerId() + " of " + partition;
+    }
+}

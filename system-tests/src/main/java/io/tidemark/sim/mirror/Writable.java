@@ -1,0 +1,25 @@
+package io.tidemark.sim.mirror;
+
+import io.tidemark.model.Acks;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** A cluster as the producers of the run's topic see it. */
+public interface Writable {
+    /** What came of a write. */
+    enum Outcome {
+        ACKNOWLEDGED,
+        /** It may be in the log. */
+        UNKNOWN,
+        /** The producer's sequence does not continue what the log has. */
+        OUT_OF_ORDER
+    }
+
+    /** Empty while it cannot give one. */
+    void newProducerId(Consumer<OptionalLong> callback);
+
+    /** Whether {@link #produce} takes transactional batches and markers. */
+    boolean takesMarkers();
+
+    void produce(int partition, ProducedBatch batch, Acks acks, Consumer<Outcome> callback);
+}
