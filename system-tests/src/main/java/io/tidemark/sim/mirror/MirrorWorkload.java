@@ -267,7 +267,8 @@ public final class MirrorWorkload {
         // A switch that is repeated after a restore of ZooKeeper no longer says where this cluster's own batches begin.
         boolean isReversible = link.logs().stream()
                 .allMatch(log -> log.isIntact() && !log.isOwn(log.state().firstOwnEpoch() - 1));
-        Optional<MirrorChange.Reverse> reverse = isReversible ? new WayBack(old, taker).plan() : Optional.empty();
+        Optional<MirrorChange.Reverse> reverse =
+                isReversible ? new WayBack(old, taker).plan(isCompacted) : Optional.empty();
         if (reverse.isEmpty()) {
             return;
         }

@@ -34,8 +34,13 @@ final class WayBack {
         this.taker = taker;
     }
 
-    /** Empty if trims have removed what shows where the logs differ. Lets time pass. */
-    Optional<MirrorChange.Reverse> plan() {
+    /**
+     * Empty if trims have removed what shows where the logs differ. Lets time pass.
+     *
+     * @param isCompacted then it is copied again from its start, as {@code mirror reverse} has it: records may have been
+     *     compacted away for those that are truncated
+     */
+    Optional<MirrorChange.Reverse> plan(boolean isCompacted) {
         SourceEnds.Topic other = takeover();
         Reversal.refusal(other, old.topicId(), MirrorState.NONE, old.histories().size())
                 .ifPresent(reason -> {
@@ -52,7 +57,7 @@ final class WayBack {
         }
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         Reversal.commonEnds(copied, epochsOf(old), epochsOf(taker))
-                .forEach((partition, end) -> offsets.put(partition.partition(), end));
+                .forEach((partition, end) -> offsets.put(partition.partition(), isCompacted ? 0 : end));
         return Optional.of(new MirrorChange.Reverse(LinkOperator.LINK, Source.TOPIC, other.id(), offsets));
     }
 
