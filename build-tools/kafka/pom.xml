@@ -43,6 +43,22 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- For benchmarks/mirror. -->
+    <profile>
+      <id>mirror</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>connect-mirror</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+          <version>1.7.36</version>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- For benchmarks/startup. Kafka's test kit needs the other two without declaring them. -->
     <profile>
       <id>testkit</id>

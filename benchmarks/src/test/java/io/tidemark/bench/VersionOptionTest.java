@@ -6,6 +6,7 @@ import io.tidemark.bench.compare.Compare;
 import io.tidemark.bench.flood.FloodCompare;
 import io.tidemark.bench.groups.GroupCompare;
 import io.tidemark.bench.logs.LogCompare;
+import io.tidemark.bench.mirror.MirrorCompare;
 import io.tidemark.bench.opening.LogOpen;
 import io.tidemark.bench.pauses.LogPauses;
 import io.tidemark.bench.tiering.TieringCompare;
@@ -25,6 +26,7 @@ final class VersionOptionTest {
                 LogCompare.class,
                 LogOpen.class,
                 LogPauses.class,
+                MirrorCompare.class,
                 TieringCompare.class
             })
     void shouldPrintAVersion(Class<?> command) {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +19,9 @@ import java.util.Objects;
 /** Three brokers of one system, set up as in the comparison, for a measurement that brings its own clients. */
 public final class Brokers {
     private static final int HTTP_TIMEOUT_MS = 30_000;
+    private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
 
+    private final Path launcher;
     private final Path data;
     private final Clock clock;
     private final Tool tool;
@@ -35,6 +38,7 @@ public final class Brokers {
     /** @param system {@code kafka} or {@code tidemark} */
     public Brokers(String system, Setup setup, Path directory, Clock clock) throws IOException {
         this.clock = clock;
+        launcher = setup.distribution().resolve("bin/tidemark");
         data = directory.resolve("cluster");
         tool = new Tool(Files.createDirectories(directory));
         contender = new ClusterPlan(
@@ -84,6 +88,15 @@ public final class Brokers {
     public void createTopic(String topic, int partitions, int replicas, Map<String, String> configs)
             throws IOException, InterruptedException {
         new ClusterAdmin(contender.address(false), clock).create(topic, partitions, replicas, configs);
+    }
+
+    /** Runs a {@code tidemark} command at a cluster of Tidemark; it must succeed within five minutes. Returns its output. */
+    public String command(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("env", "TIDEMARK_PROFILE=none", launcher.toString()));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--bootstrap", contender.address(true).bootstrap()));
+        tool.run("command", command, COMMAND_LIMIT);
+        return Files.readString(tool.output("command"));
     }
 
     /** The processor time that all brokers have used since they started. */

@@ -2,6 +2,7 @@ package io.tidemark.bench.tiering;
 
 import static io.tidemark.bench.tiering.Plan.TIDEMARK;
 
+import io.tidemark.bench.compare.Site;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.tidemark.bench.tiering;
 
+import io.tidemark.bench.compare.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

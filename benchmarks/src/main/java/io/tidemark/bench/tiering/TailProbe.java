@@ -1,5 +1,6 @@
 package io.tidemark.bench.tiering;
 
+import io.tidemark.bench.compare.Site;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
 import java.io.BufferedReader;

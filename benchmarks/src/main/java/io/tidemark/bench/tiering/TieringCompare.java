@@ -1,6 +1,7 @@
 package io.tidemark.bench.tiering;
 
 import io.tidemark.bench.compare.Brokers;
+import io.tidemark.bench.compare.Site;
 import io.tidemark.bench.disk.Workspace;
 import io.tidemark.bench.report.Figures;
 import io.tidemark.runtime.Clock;

@@ -1,6 +1,5 @@
-package io.tidemark.bench.tiering;
+package io.tidemark.bench.compare;
 
-import io.tidemark.bench.compare.Brokers;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.SystemRandomness;
@@ -29,9 +28,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** A running cluster of either system, with Kafka's admin client and producer. */
-final class Site {
-    static final int RECORD_BYTES = 1024;
-    static final int RECORDS_PER_MIB = 1024;
+public final class Site {
+    public static final int RECORD_BYTES = 1024;
+    public static final int RECORDS_PER_MIB = 1024;
 
     private static final int BATCH_BYTES = 256 << 10;
     private static final int RECORDS_PER_RUN = 240;
@@ -39,16 +38,17 @@ final class Site {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    final String system;
-    final Brokers brokers;
-    final Clock clock;
+    public final String system;
+    public final Brokers brokers;
+    public final Clock clock;
 
     private final Admin admin;
     private final KafkaProducer<byte[], byte[]> producer;
     private final byte[] value = new byte[RECORD_BYTES];
 
-    record Topic(String name, int partitions) {
-        List<TopicPartition> all() {
+    /** A topic of the cluster. */
+    public record Topic(String name, int partitions) {
+        public List<TopicPartition> all() {
             return IntStream.range(0, partitions)
                     .mapToObj(index -> new TopicPartition(name, index))
                     .toList();
@@ -56,7 +56,7 @@ final class Site {
     }
 
     /** Starts the brokers. They end with this process at the latest. */
-    Site(String system, Brokers brokers, Clock clock) throws IOException, InterruptedException {
+    public Site(String system, Brokers brokers, Clock clock) throws IOException, InterruptedException {
         this.system = system;
         this.brokers = brokers;
         this.clock = clock;
@@ -78,12 +78,12 @@ final class Site {
         }
     }
 
-    static double mibPerSecond(long records, long elapsedNs) {
+    public static double mibPerSecond(long records, long elapsedNs) {
         return records * 1e9 / RECORDS_PER_MIB / (double) elapsedNs;
     }
 
     /** @param configs KEY=VALUE. The first partition's leader is broker 1 */
-    Topic create(String name, int partitions, int replicas, List<String> configs)
+    public Topic create(String name, int partitions, int replicas, List<String> configs)
             throws ExecutionException, InterruptedException {
         Map<Integer, List<Integer>> assignment = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
@@ -113,7 +113,7 @@ final class Site {
     }
 
     /** Writes to the partitions in turn while the count of records so far passes the test. Returns it when all are acknowledged. */
-    long produce(Topic topic, LongPredicate goesOn) throws ExecutionException {
+    public long produce(Topic topic, LongPredicate goesOn) throws ExecutionException {
         AtomicReference<Exception> failure = new AtomicReference<>();
         Callback callback = (done, error) -> {
             if (error != null) {
@@ -136,20 +136,29 @@ final class Site {
     }
 
     /** Of all partitions together. */
-    long tieredRecords(Topic topic) throws ExecutionException, InterruptedException {
+    public long tieredRecords(Topic topic) throws ExecutionException, InterruptedException {
         return offsets(topic, OffsetSpec::latestTiered).stream()
                 .mapToLong(last -> last + 1)
                 .sum();
     }
 
+    /** Of all partitions together. Waits for a topic that does not exist yet. */
+    public long committedRecords(Topic topic) throws ExecutionException, InterruptedException {
+        return offsets(topic, OffsetSpec::latest).stream().mapToLong(end -> end).sum();
+    }
+
+    public void delete(Topic topic) throws ExecutionException, InterruptedException {
+        admin.deleteTopics(List.of(topic.name())).all().get();
+    }
+
     /** Returns when no partition has a whole part or segment left to upload. */
-    void awaitUploads(Topic topic) throws ExecutionException, InterruptedException {
+    public void awaitUploads(Topic topic) throws ExecutionException, InterruptedException {
         List<Long> ends = offsets(topic, OffsetSpec::latest);
         await("uploaded", topic, OffsetSpec::latestTiered, partition -> ends.get(partition) - PART_RECORDS - 1);
     }
 
     /** Returns when no partition has a record below the offset on its disk. */
-    void awaitEviction(Topic topic, long offset) throws ExecutionException, InterruptedException {
+    public void awaitEviction(Topic topic, long offset) throws ExecutionException, InterruptedException {
         await("evicted", topic, OffsetSpec::earliestLocal, partition -> offset);
     }
 
@@ -194,7 +203,7 @@ final class Site {
     }
 
     /** Ends the processes, and deletes the cluster's data and logs. */
-    void remove() throws IOException {
+    public void remove() throws IOException {
         producer.close(Duration.ZERO);
         admin.close(Duration.ZERO);
         brokers.remove();

@@ -1,0 +1,154 @@
+package io.tidemark.bench.mirror;
+
+import io.tidemark.bench.compare.Brokers;
+import io.tidemark.bench.compare.Site;
+import io.tidemark.bench.report.Figures;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.SystemClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command. After a failure the clusters' data and logs stay. */
+@Command(
+        name = "mirror",
+        mixinStandardHelpOptions = true,
+        version = "built from this repository",
+        usageHelpWidth = 120,
+        showDefaultValues = true,
+        description = "Measures a link, beside MirrorMaker 2.")
+public final class MirrorCompare implements Callable<Integer> {
+    enum Part {
+        BACKLOG,
+        IDLE
+    }
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--dir",
+            required = true,
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "directory for data and results; the results are kept")
+    private Path directory = Path.of(".");
+
+    @Option(names = "--parts", split = ",", description = "a backlog and its promotion; an idle link")
+    private List<Part> parts = List.of(Part.values());
+
+    @Option(names = "--rounds", description = "copies of the backlog by each")
+    private int rounds = 5;
+
+    @Option(names = "--warm-ups", description = "rounds before those, which do not count")
+    private int warmUps = 2;
+
+    @Option(names = "--backlog", description = "MiB of the backlog")
+    private int backlogMib = 1024;
+
+    @Option(names = "--window", description = "seconds of each measurement of the idle link")
+    private int windowSeconds = 30;
+
+    @Option(names = "--quick", description = "smoke test: one short round, and 100 and 200 idle partitions")
+    private boolean quick;
+
+    @Option(names = "--distribution", hidden = true, required = true)
+    private Path distribution = Path.of(".");
+
+    @Option(names = "--kafka-jars", hidden = true, required = true)
+    private Path kafkaJars = Path.of(".");
+
+    @Option(names = "--mirror-maker-jars", hidden = true, required = true)
+    private Path mirrorMakerJars = Path.of(".");
+
+    private final Clock clock = new SystemClock();
+    private Path run = Path.of(".");
+
+    /** Runs the command. */
+    public static void main(String[] words) {
+        // It logs an error for each look at a copy that does not exist yet.
+        System.setProperty("org.slf4j.simpleLogger.log.org.apache.kafka.clients.admin", "off");
+        System.exit(new CommandLine(new MirrorCompare())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(words));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (rounds <= 0 || backlogMib <= 0 || windowSeconds <= 0 || warmUps < 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--rounds, --backlog and --window must be positive, and --warm-ups not negative");
+        }
+        Figures figures = new Figures();
+        Plan plan = quick
+                ? new Plan(0, 1, 128, Duration.ofSeconds(2), List.of(100, 200), figures)
+                : new Plan(
+                        warmUps,
+                        rounds,
+                        backlogMib,
+                        Duration.ofSeconds(windowSeconds),
+                        List.of(1_000, 10_000),
+                        figures);
+        run = Files.createTempDirectory(Files.createDirectories(directory).toRealPath(), "mirror-");
+        try {
+            if (parts.contains(Part.BACKLOG)) {
+                measureBacklog(plan);
+            }
+            if (parts.contains(Part.IDLE)) {
+                measureIdleLink(plan);
+            }
+        } finally {
+            Files.writeString(run.resolve("tables.md"), figures.table().markdown());
+            System.out.print(figures.table().text());
+            System.err.println("mirror: results in " + run);
+        }
+        if (quick) {
+            System.out.println("--quick: these figures are not meaningful");
+        }
+        return 0;
+    }
+
+    private void measureBacklog(Plan plan) throws Exception {
+        Site kafka = start("kafka", List.of());
+        Site target = startMirrorOf(kafka);
+        try (MirrorMaker mirrorMaker = new MirrorMaker(
+                mirrorMakerJars,
+                Files.createDirectory(run.resolve("mirror-maker")),
+                kafka.brokers.kafkaBootstrap(),
+                target.brokers.kafkaBootstrap())) {
+            new Backlog(plan, kafka, target, mirrorMaker).run();
+        }
+        target.remove();
+        kafka.remove();
+    }
+
+    private void measureIdleLink(Plan plan) throws Exception {
+        Site source = start("tidemark", List.of());
+        Site target = startMirrorOf(source);
+        new IdleLink(plan, source, target).run();
+        target.remove();
+        source.remove();
+    }
+
+    private Site startMirrorOf(Site source) throws IOException, InterruptedException {
+        Path sources = Files.createTempDirectory(run, "sources-");
+        Files.writeString(
+                sources.resolve(Plan.SOURCE + ".properties"),
+                "bootstrap.servers=" + source.brokers.kafkaBootstrap() + "\n");
+        return start("tidemark", List.of("mirror.sources.dir=" + sources, "default.replication.factor=3"));
+    }
+
+    private Site start(String system, List<String> settings) throws IOException, InterruptedException {
+        Brokers.Setup setup = new Brokers.Setup(distribution.toAbsolutePath(), kafkaJars, "1g", settings);
+        return new Site(system, new Brokers(system, setup, Files.createTempDirectory(run, system + "-"), clock), clock);
+    }
+}
