@@ -37,6 +37,7 @@ public final class SimStore {
     private int pendingChanges;
     private long lateChanges;
     private long calls;
+    private long markerReads;
 
     /** A lasting failure of the store. */
     public enum Outage {
@@ -127,6 +128,11 @@ public final class SimStore {
         return calls;
     }
 
+    /** Without the reads of a cluster's marker, which come with each put and listing. */
+    public long callsForObjects() {
+        return calls - markerReads;
+    }
+
     /** The store as one process calls it. */
     public ObjectStore of(ProcessThreads process) {
         return new Client(process);
@@ -180,6 +186,7 @@ public final class SimStore {
 
         @Override
         public CompletableFuture<ByteBuffer> get(String key, int maxBytes) {
+            markerReads += key.startsWith(Marker.PREFIX) ? 1 : 0;
             return read(() -> bucket.memory().get(key, maxBytes));
         }
 

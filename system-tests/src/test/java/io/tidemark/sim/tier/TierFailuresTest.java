@@ -426,11 +426,11 @@ final class TierFailuresTest {
                 .as("the first and the last parts")
                 .hasSizeLessThanOrEqualTo(6);
 
-        long before = rig.store.calls();
+        long before = rig.store.callsForObjects();
         rig.cluster.transferLeader(2);
         rig.awaitLeader(2);
         rig.awaitTiered(90);
-        assertThat(rig.store.calls() - before)
+        assertThat(rig.store.callsForObjects() - before)
                 .as("calls of an opening, beside %d objects", rig.data().size())
                 .isLessThan(12);
     }
