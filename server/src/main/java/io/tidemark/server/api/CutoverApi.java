@@ -65,12 +65,15 @@ public final class CutoverApi {
     public void sourceEnds(
             Caller caller, DescribeSourceEndsRequest request, Responder<DescribeSourceEndsResponse> responder)
             throws NotAuthorizedException {
-        boolean hasLink = view.get().links().containsKey(request.getLink());
         require(
                 caller,
-                hasLink ? Operation.DESCRIBE : Operation.ALTER,
+                Operation.DESCRIBE,
                 Operation.DESCRIBE,
                 Stream.concat(names(request.getTopicsList()), request.getTakeoversList().stream()));
+        // Only now, or the refusal would tell a stranger whether the link exists.
+        if (!view.get().links().containsKey(request.getLink())) {
+            NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Operation.ALTER)));
+        }
         calls.run(request.getLink(), responder, DescribeSourceEndsResponse.getDefaultInstance(), (source, loop) -> {
             requireKnown(Stream.concat(names(request.getTopicsList()), request.getTakeoversList().stream()));
             return (request.getTakeoversCount() > 0
