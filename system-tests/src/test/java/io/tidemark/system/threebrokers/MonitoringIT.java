@@ -66,11 +66,12 @@ final class MonitoringIT extends CommandsIT {
         String lag = groupMetricsDuringATransaction("readers", new TopicPartition("written", 0));
         // The collector's series begin with its first pause.
         System.gc();
-        String page = patiently()
+        patiently()
                 .until(
                         () -> brokers.metrics(1),
                         text -> text.contains("jvm_gc_pause") && text.contains("tidemark_mirror_skipped"));
-        List<String> served = (page + lag + zooKeeperAndTlsMetrics(directory) + "up 1")
+        // That series of a link is registered last. The scrape that found it may still lack the earlier ones.
+        List<String> served = (brokers.metrics(1) + lag + zooKeeperAndTlsMetrics(directory) + "up 1")
                 .lines()
                 .toList();
 
