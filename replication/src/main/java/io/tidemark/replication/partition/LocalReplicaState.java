@@ -10,7 +10,6 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
-import io.tidemark.record.Placeholder;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.internal.tier.CatchUp;
@@ -22,17 +21,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state of the local replica, inside a {@link Partition}: its log, at most one role, and the high watermark, which
  * outlives roles. One caller at a time; only {@link #published()} may be read concurrently.
- *
- * <p>A change that removes records is published before the log changes; one that adds records, after.
  */
 final class LocalReplicaState {
-    private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaState.class);
     private static final int NO_EPOCH = -1;
     private static final SortedMap<Integer, Long> NO_STARTS = Collections.emptySortedMap();
 
@@ -44,6 +38,7 @@ final class LocalReplicaState {
     private final HighWatermark highWatermark;
     private final StableOffset stable;
     private final ReplicaTier tier;
+    private final Truncations truncations;
 
     /** The last checkpointed high watermark, to which {@code replica.truncation=high-watermark} truncates. */
     private long checkpointedHighWatermark;
@@ -94,6 +89,7 @@ final class LocalReplicaState {
                 initialHighWatermark, log.startOffset(), log.end().offset());
         this.stable = new StableOffset(log, settings.rules());
         this.tier = new ReplicaTier(log, settings.rules());
+        this.truncations = new Truncations(log, highWatermark, tier, settings.rules(), this::publish, () -> known);
         this.checkpointedHighWatermark = highWatermark.offset();
         log.committedBound(highWatermark.offset());
         this.published = new Published(view(), idleError, known, NO_STARTS);
@@ -110,6 +106,10 @@ final class LocalReplicaState {
 
     ReplicaTier tier() {
         return tier;
+    }
+
+    Truncations truncations() {
+        return truncations;
     }
 
     /** An advance in which nothing changed. */
@@ -294,9 +294,9 @@ final class LocalReplicaState {
         long end = log.end().offset();
         if (target >= end && end == log.startOffset()) {
             // No record is left to truncate: only the remembered epoch of deleted records diverges.
-            restart(end);
+            truncations.restart(end);
         } else {
-            cut(target);
+            truncations.cut(target);
         }
         return done();
     }
@@ -304,7 +304,7 @@ final class LocalReplicaState {
     FollowerStep restartIfOutOfRange(long leaderLogStart) {
         long end = log.end().offset();
         if (end <= leaderLogStart || end == log.startOffset()) {
-            restart(leaderLogStart);
+            truncations.restart(leaderLogStart);
         }
         return done();
     }
@@ -313,17 +313,9 @@ final class LocalReplicaState {
     FollowerStep restartFromTier(RestartPoint point) {
         long end = log.end().offset();
         if (end <= point.offset() || end == log.startOffset()) {
-            restartAt(point);
+            truncations.restartAt(point);
         }
         return done();
-    }
-
-    void restartAt(RestartPoint point) {
-        RestartPoint used = settings.rules().keeps(SafetyRule.RESTART_KEEPS_PRODUCERS)
-                ? point
-                : RestartPoint.withoutProducers(point.offset(), point.lastEpoch());
-        LOG.info("restarting {} at its tier end {}; the log ended at {}", log.partition(), point.offset(), log.end());
-        truncate(point.offset(), () -> log.tiering().restartAt(used));
     }
 
     DamageStep cutAtDamage(int leaderId) {
@@ -337,7 +329,7 @@ final class LocalReplicaState {
         if (reason.isPresent()) {
             return new DamageStep.Kept(damage, reason.get());
         }
-        cut(Math.max(damage.firstBadOffset(), log.startOffset()));
+        truncations.cut(Math.max(damage.firstBadOffset(), log.startOffset()));
         return new DamageStep.Cut(damage, log.end());
     }
 
@@ -383,39 +375,6 @@ final class LocalReplicaState {
         return offsets().endOfEpoch(epoch);
     }
 
-    /** To be called as a leader only. */
-    RecordDeletion deleteRecords(long beforeOffset, boolean validateOnly) {
-        int epoch = published.view().leaderEpoch();
-        long end = highWatermark.offset();
-        boolean all = beforeOffset == RecordDeletion.TO_HIGH_WATERMARK;
-        if (all && lookup(OffsetLookup.Which.LATEST) instanceof OffsetLookup.Refused refused) {
-            return refusedDeletion(refused.error(), "the high watermark is not known yet; try again");
-        }
-        long target = all ? end : beforeOffset;
-        if (target < 0 || target > end) {
-            return refusedDeletion(
-                    ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "records can be deleted before an offset from " + tier.logStartOffset() + " to the high watermark "
-                            + end + ", not before " + beforeOffset);
-        }
-        if (!validateOnly) {
-            // In this order, so that nobody takes the deleted records for evicted ones.
-            tier.onDeletedBelow(target);
-            log.advanceStartOffset(target);
-        }
-        return new RecordDeletion.Deleted(target, epoch);
-    }
-
-    private RecordDeletion refusedDeletion(ErrorCode error, String message) {
-        return new RecordDeletion.Refused(
-                error,
-                message,
-                tier.logStartOffset(),
-                highWatermark.offset(),
-                PartitionState.NO_LEADER,
-                published.view().leaderEpoch());
-    }
-
     void onCheckpointed(long onDisk) {
         checkpointedHighWatermark = onDisk;
     }
@@ -459,25 +418,7 @@ final class LocalReplicaState {
         tier.begin(state, isLeader);
         if (state.mirror().mode() != MirrorState.Mode.NONE) {
             log.becomeFollower(state.leaderEpoch());
-            reset(state.mirror());
-        }
-    }
-
-    /** Repeating it is harmless: nothing is appended while a partition resets. */
-    private void reset(MirrorState mirror) {
-        if (mirror.mode() == MirrorState.Mode.RESETTING) {
-            if (mirror.resetOffset() <= log.startOffset()) {
-                restart(mirror.resetOffset());
-            } else if (mirror.resetOffset() < log.end().offset()) {
-                cut(mirror.resetOffset());
-            }
-            log.force();
-        }
-        if (log.end().offset() < mirror.startOffset()) {
-            restart(mirror.startOffset());
-        }
-        if (log.startOffset() >= mirror.startOffset()) {
-            tier.onDeletedBelow(mirror.startOffset());
+            truncations.reset(state.mirror());
         }
     }
 
@@ -497,7 +438,7 @@ final class LocalReplicaState {
     private Advance lead(PartitionState state, long nowNs, Runnable firstAppends) {
         // A mirror's log follows the source, and has only the source's epochs.
         boolean follows = state.mirror().isMirror() && settings.rules().keeps(SafetyRule.MIRROR_REFUSES_WRITES);
-        LogEnd epochStart = follows ? log.end() : openEpoch(state, firstAppends);
+        LogEnd epochStart = follows ? log.end() : EpochOpening.open(log, state, settings.rules(), firstAppends);
         highWatermark.locate(log.positionOf(highWatermark.offset()));
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);
         provedBefore.forEach((id, offset) ->
@@ -506,30 +447,11 @@ final class LocalReplicaState {
         return role.onLocalEnd(countedEnd());
     }
 
-    private LogEnd openEpoch(PartitionState state, Runnable firstAppends) {
-        LogEnd epochStart = log.becomeLeader(state.leaderEpoch());
-        if (isInGap(epochStart)) {
-            // Followers advance by batches only, and must get here to join the in-sync set.
-            log.appendAsLeader(Placeholder.unassigned().bytes(), state.leaderEpoch());
-        }
-        firstAppends.run();
-        if (state.mirror().isSwitched() && settings.rules().keeps(SafetyRule.SWITCH_ABORTS_COPIED)) {
-            CopiedTransactions.abort(log, state, epochStart);
-        }
-        return epochStart;
-    }
-
-    private boolean isInGap(LogEnd end) {
-        return end.offset() > log.startOffset()
-                && log.positionOf(end.offset() - 1) == end.position()
-                && log.damage().isEmpty();
-    }
-
     private void follow(PartitionState state) {
         begin(state, false);
         log.becomeFollower(state.leaderEpoch());
         follower = FollowerRole.of(state);
-        truncation.onBecomeFollower(checkpointedHighWatermark).ifPresent(this::cut);
+        truncation.onBecomeFollower(checkpointedHighWatermark).ifPresent(truncations::cut);
     }
 
     private Advance update(PartitionState state, LeaderNow now) {
@@ -552,41 +474,6 @@ final class LocalReplicaState {
         log.transactions().replicatedBound(0);
         publish();
         tier.end();
-    }
-
-    private void cut(long target) {
-        truncate(target, () -> log.truncateTo(target));
-    }
-
-    private void restart(long logStart) {
-        truncate(logStart, () -> log.truncateFullyAndStartAt(logStart));
-    }
-
-    private void truncate(long target, Runnable truncateLog) {
-        long before = highWatermark.offset();
-        highWatermark.cutTo(target);
-        highWatermark.forgetPosition();
-        publish();
-        tier.onTruncated();
-        try {
-            truncateLog.run();
-        } finally {
-            // The disk can fail before or after the log has changed its range.
-            highWatermark.clampTo(log.startOffset(), log.end().offset());
-        }
-        reportCut(before);
-    }
-
-    private void reportCut(long highWatermarkBefore) {
-        if (highWatermark.offset() < highWatermarkBefore) {
-            highWatermark.countCut();
-            LOG.warn(
-                    "{} was truncated below its high watermark {}, which is {} now; state {}",
-                    log.partition(),
-                    highWatermarkBefore,
-                    highWatermark.offset(),
-                    known);
-        }
     }
 
     private FollowerStep done() {

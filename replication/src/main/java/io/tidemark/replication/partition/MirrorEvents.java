@@ -14,11 +14,13 @@ import java.util.function.Function;
 public final class MirrorEvents {
     private final LocalReplicaState replica;
     private final LeaderAppends appends;
+    private final LeaderDeletions deletions;
     private final ReplicaLock lock;
 
-    MirrorEvents(LocalReplicaState replica, LeaderAppends appends, ReplicaLock lock) {
+    MirrorEvents(LocalReplicaState replica, LeaderAppends appends, LeaderDeletions deletions, ReplicaLock lock) {
         this.replica = replica;
         this.appends = appends;
+        this.deletions = deletions;
         this.lock = lock;
     }
 
@@ -31,7 +33,7 @@ public final class MirrorEvents {
     public void trim(int leaderEpoch, long offset) {
         var unused = asLeader(
                 leaderEpoch,
-                role -> replica.deleteRecords(
+                role -> deletions.delete(
                         Math.min(offset, replica.published().view().highWatermark()), false));
     }
 

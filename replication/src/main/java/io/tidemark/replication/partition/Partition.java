@@ -26,11 +26,9 @@ import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.internal.ReadPermit;
-import io.tidemark.replication.internal.tier.TierRange;
 import io.tidemark.replication.partition.Became.Change;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -62,6 +60,7 @@ public final class Partition {
     private final Log log;
     private final LogReads reads;
     private final LeaderAppends appends;
+    private final LeaderDeletions deletions;
     private final ConsumerReads consumerReads;
     private final ReadPermit readPermit;
     private final int localBrokerId;
@@ -102,6 +101,7 @@ public final class Partition {
         this.reads = new LogReads(log, replica.tier(), settings.rules());
         this.appends = new LeaderAppends(
                 log, reads, replica.tier(), localBrokerId, replica::published, this::onAppended, settings.rules());
+        this.deletions = new LeaderDeletions(log, localBrokerId, replica);
         this.readPermit = new ReadPermit(log.partition(), this::view, this::isInSync);
         this.consumerReads =
                 new ConsumerReads(log, reads, localBrokerId, replica, readPermit, settings.rules(), this::locked);
@@ -131,21 +131,12 @@ public final class Partition {
 
     /** For tiered storage. Not part of the API. */
     public TierEvents tierEvents() {
-        return new TierEvents(log, replica, cuttingLock());
+        return new TierEvents(log, replica, this::lockedCutting);
     }
 
     /** For a link. Not part of the API. */
     public MirrorEvents mirrorEvents() {
-        return new MirrorEvents(replica, appends, cuttingLock());
-    }
-
-    private ReplicaLock cuttingLock() {
-        return new ReplicaLock() {
-            @Override
-            public <T> T call(Supplier<T> step) {
-                return cutting(() -> locked(step));
-            }
-        };
+        return new MirrorEvents(replica, appends, deletions, this::lockedCutting);
     }
 
     /** For the replica's fetcher. Not part of the API. */
@@ -409,7 +400,7 @@ public final class Partition {
      * otherwise the response to an earlier fetch would be appended to the truncated log.
      */
     public DamageStep cutAtDamage(int leaderId) {
-        return cutting(() -> locked(() -> replica.cutAtDamage(leaderId)));
+        return lockedCutting(() -> replica.cutAtDamage(leaderId));
     }
 
     /**
@@ -442,22 +433,7 @@ public final class Partition {
 
     /** Like {@link #deleteRecords(long)}; with {@code validateOnly} it returns the outcome and deletes nothing. */
     public RecordDeletion deleteRecords(long beforeOffset, boolean validateOnly) {
-        return locked(() -> {
-            LocalReplicaState.Published now = replica.published();
-            ErrorCode error = Fencing.client(now.view(), now.idleError(), Fencing.ANY_EPOCH);
-            boolean isMirror = error == ErrorCode.NONE && now.isMirror();
-            return error == ErrorCode.NONE && !isMirror
-                    ? replica.deleteRecords(beforeOffset, validateOnly)
-                    : new RecordDeletion.Refused(
-                            isMirror ? ErrorCode.POLICY_VIOLATION : error,
-                            isMirror
-                                    ? partition() + " is a mirror: trim its source"
-                                    : Fencing.message(error, partition()),
-                            tier().logStartOffset(),
-                            -1,
-                            Fencing.otherLeader(now.view(), localBrokerId),
-                            now.view().leaderEpoch());
-        });
+        return locked(() -> deletions.request(beforeOffset, validateOnly));
     }
 
     /**
@@ -466,21 +442,7 @@ public final class Partition {
      * volatile fields.
      */
     public OptionalLong lowestLogStart(int leaderEpoch, IntPredicate wanted) {
-        LocalReplicaState.Published now = replica.published();
-        if (!now.view().leadsIn(leaderEpoch)) {
-            return OptionalLong.empty();
-        }
-        long lowest = tier().isUnopened()
-                ? -1
-                : Math.min(
-                        log.startOffset(),
-                        tier().range().map(TierRange::startOffset).orElse(Long.MAX_VALUE));
-        for (Map.Entry<Integer, Long> other : now.logStarts().entrySet()) {
-            if (wanted.test(other.getKey())) {
-                lowest = Math.min(lowest, other.getValue());
-            }
-        }
-        return OptionalLong.of(lowest);
+        return deletions.lowestLogStart(leaderEpoch, wanted);
     }
 
     /** Records that the given high watermark has been checkpointed. */
@@ -604,6 +566,10 @@ public final class Partition {
             checkpoint.run();
         }
         return outcome;
+    }
+
+    private <T> T lockedCutting(Supplier<T> step) {
+        return cutting(() -> locked(step));
     }
 
     private void inLock(Runnable step) {

@@ -73,7 +73,7 @@ public final class TierEvents {
         if (end.lastEpoch() > term.leaderEpoch()) {
             return false;
         }
-        replica.restartAt(end);
+        replica.truncations().restartAt(end);
         return true;
     }
 

@@ -93,7 +93,7 @@ final class ReplicationLoopTest {
         assertThat(cluster.state(P0).isrIds()).containsExactly(X, Y);
     }
 
-    // Fails if: LocalReplicaState.lead appends nothing to a log that ends in a gap
+    // Fails if: EpochOpening appends nothing to a log that ends in a gap
     @Test
     void shouldJoinALeaderWhoseLogEndsInAGap() {
         // given: a record at 0, and the end at 5

@@ -153,7 +153,7 @@ final class PartitionFollowerTest {
     @Test
     void shouldStartAgainWhereTheLeaderStartsInOneStep() {
         // KAFKA-9491 (bug 6): records 0..5, LSO 0, HW 3, LEO 6; restart at 4 means LSO = HW = LEO = 4 (S65)
-        // Fails if: LocalReplicaState.restart leaves the high watermark behind
+        // Fails if: Truncations.restart leaves the high watermark behind
         log = MemoryLog.of(0, 0, 0);
         Partition partition = follower(3, 5);
         // when
@@ -191,7 +191,7 @@ final class PartitionFollowerTest {
         assertThat(partition.belowHighWatermarkCuts()).isEqualTo(1);
     }
 
-    // I17. Fails if: LocalReplicaState.truncate leaves the high watermark at its target when the log fails
+    // I17. Fails if: Truncations.truncate leaves the high watermark at its target when the log fails
     @Test
     void shouldKeepTheHighWatermarkInALogThatCannotBeTruncated() {
         log.truncateFullyAndStartAt(100);

@@ -1,0 +1,100 @@
+package io.tidemark.replication.partition;
+
+import io.tidemark.core.log.Log;
+import io.tidemark.core.log.internal.RestartPoint;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes records from the end of a replica's log, and keeps the high watermark within what is left. To be called under the partition's
+ * lock. A change that removes records is published before the log changes; one that adds records, after.
+ */
+final class Truncations {
+    private static final Logger LOG = LoggerFactory.getLogger(Truncations.class);
+
+    private final Log log;
+    private final HighWatermark highWatermark;
+    private final ReplicaTier tier;
+    private final SafetyRules rules;
+    private final Runnable publish;
+    private final Supplier<@Nullable PartitionState> state;
+
+    Truncations(
+            Log log,
+            HighWatermark highWatermark,
+            ReplicaTier tier,
+            SafetyRules rules,
+            Runnable publish,
+            Supplier<@Nullable PartitionState> state) {
+        this.log = log;
+        this.highWatermark = highWatermark;
+        this.tier = tier;
+        this.rules = rules;
+        this.publish = publish;
+        this.state = state;
+    }
+
+    void cut(long target) {
+        truncate(target, () -> log.truncateTo(target));
+    }
+
+    void restart(long logStart) {
+        truncate(logStart, () -> log.truncateFullyAndStartAt(logStart));
+    }
+
+    void restartAt(RestartPoint point) {
+        RestartPoint used = rules.keeps(SafetyRule.RESTART_KEEPS_PRODUCERS)
+                ? point
+                : RestartPoint.withoutProducers(point.offset(), point.lastEpoch());
+        LOG.info("restarting {} at its tier end {}; the log ended at {}", log.partition(), point.offset(), log.end());
+        truncate(point.offset(), () -> log.tiering().restartAt(used));
+    }
+
+    /** Carries out a mirror's reset. Repeating it is harmless: nothing is appended while a partition resets. */
+    void reset(MirrorState mirror) {
+        if (mirror.mode() == MirrorState.Mode.RESETTING) {
+            if (mirror.resetOffset() <= log.startOffset()) {
+                restart(mirror.resetOffset());
+            } else if (mirror.resetOffset() < log.end().offset()) {
+                cut(mirror.resetOffset());
+            }
+            // Under the lock, because taking a role reports the reset as durable. Until then the replica serves nobody.
+            log.force();
+        }
+        if (log.end().offset() < mirror.startOffset()) {
+            restart(mirror.startOffset());
+        }
+        if (log.startOffset() >= mirror.startOffset()) {
+            tier.onDeletedBelow(mirror.startOffset());
+        }
+    }
+
+    private void truncate(long target, Runnable truncateLog) {
+        long before = highWatermark.offset();
+        highWatermark.cutTo(target);
+        highWatermark.forgetPosition();
+        publish.run();
+        tier.onTruncated();
+        try {
+            truncateLog.run();
+        } finally {
+            // The disk can fail before or after the log has changed its range.
+            highWatermark.clampTo(log.startOffset(), log.end().offset());
+        }
+        if (highWatermark.offset() < before) {
+            highWatermark.countCut();
+            LOG.warn(
+                    "{} was truncated below its high watermark {}, which is {} now; state {}",
+                    log.partition(),
+                    before,
+                    highWatermark.offset(),
+                    state.get());
+        }
+    }
+}
