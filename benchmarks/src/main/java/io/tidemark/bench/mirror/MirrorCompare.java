@@ -1,10 +1,8 @@
 package io.tidemark.bench.mirror;
 
-import io.tidemark.bench.compare.Brokers;
 import io.tidemark.bench.compare.Site;
+import io.tidemark.bench.compare.Sites;
 import io.tidemark.bench.report.Figures;
-import io.tidemark.runtime.Clock;
-import io.tidemark.runtime.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,12 +11,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command. After a failure the clusters' data and logs stay. */
+/** The command. */
 @Command(
         name = "mirror",
         mixinStandardHelpOptions = true,
@@ -35,12 +34,8 @@ public final class MirrorCompare implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--dir",
-            required = true,
-            showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "directory for data and results; the results are kept")
-    private Path directory = Path.of(".");
+    @Mixin
+    private Sites sites = new Sites();
 
     @Option(names = "--parts", split = ",", description = "a backlog and its promotion; an idle link")
     private List<Part> parts = List.of(Part.values());
@@ -60,17 +55,8 @@ public final class MirrorCompare implements Callable<Integer> {
     @Option(names = "--quick", description = "smoke test: one short round, and 100 and 200 idle partitions")
     private boolean quick;
 
-    @Option(names = "--distribution", hidden = true, required = true)
-    private Path distribution = Path.of(".");
-
-    @Option(names = "--kafka-jars", hidden = true, required = true)
-    private Path kafkaJars = Path.of(".");
-
     @Option(names = "--mirror-maker-jars", hidden = true, required = true)
     private Path mirrorMakerJars = Path.of(".");
-
-    private final Clock clock = new SystemClock();
-    private Path run = Path.of(".");
 
     /** Runs the command. */
     public static void main(String[] words) {
@@ -98,7 +84,7 @@ public final class MirrorCompare implements Callable<Integer> {
                         Duration.ofSeconds(windowSeconds),
                         List.of(1_000, 10_000),
                         figures);
-        run = Files.createTempDirectory(Files.createDirectories(directory).toRealPath(), "mirror-");
+        sites.begin();
         try {
             if (parts.contains(Part.BACKLOG)) {
                 measureBacklog(plan);
@@ -107,9 +93,7 @@ public final class MirrorCompare implements Callable<Integer> {
                 measureIdleLink(plan);
             }
         } finally {
-            Files.writeString(run.resolve("tables.md"), figures.table().markdown());
-            System.out.print(figures.table().text());
-            System.err.println("mirror: results in " + run);
+            sites.report(figures);
         }
         if (quick) {
             System.out.println("--quick: these figures are not meaningful");
@@ -118,11 +102,11 @@ public final class MirrorCompare implements Callable<Integer> {
     }
 
     private void measureBacklog(Plan plan) throws Exception {
-        Site kafka = start("kafka", List.of());
+        Site kafka = sites.start("kafka", List.of());
         Site target = startMirrorOf(kafka);
         try (MirrorMaker mirrorMaker = new MirrorMaker(
                 mirrorMakerJars,
-                Files.createDirectory(run.resolve("mirror-maker")),
+                Files.createDirectory(sites.directory().resolve("mirror-maker")),
                 kafka.brokers.kafkaBootstrap(),
                 target.brokers.kafkaBootstrap())) {
             new Backlog(plan, kafka, target, mirrorMaker).run();
@@ -132,7 +116,7 @@ public final class MirrorCompare implements Callable<Integer> {
     }
 
     private void measureIdleLink(Plan plan) throws Exception {
-        Site source = start("tidemark", List.of());
+        Site source = sites.start("tidemark", List.of());
         Site target = startMirrorOf(source);
         new IdleLink(plan, source, target).run();
         target.remove();
@@ -140,15 +124,10 @@ public final class MirrorCompare implements Callable<Integer> {
     }
 
     private Site startMirrorOf(Site source) throws IOException, InterruptedException {
-        Path sources = Files.createTempDirectory(run, "sources-");
+        Path sources = Files.createTempDirectory(sites.directory(), "sources-");
         Files.writeString(
                 sources.resolve(Plan.SOURCE + ".properties"),
                 "bootstrap.servers=" + source.brokers.kafkaBootstrap() + "\n");
-        return start("tidemark", List.of("mirror.sources.dir=" + sources, "default.replication.factor=3"));
-    }
-
-    private Site start(String system, List<String> settings) throws IOException, InterruptedException {
-        Brokers.Setup setup = new Brokers.Setup(distribution.toAbsolutePath(), kafkaJars, "1g", settings);
-        return new Site(system, new Brokers(system, setup, Files.createTempDirectory(run, system + "-"), clock), clock);
+        return sites.start("tidemark", List.of("mirror.sources.dir=" + sources, "default.replication.factor=3"));
     }
 }

@@ -1,11 +1,9 @@
 package io.tidemark.bench.tiering;
 
-import io.tidemark.bench.compare.Brokers;
 import io.tidemark.bench.compare.Site;
+import io.tidemark.bench.compare.Sites;
 import io.tidemark.bench.disk.Workspace;
 import io.tidemark.bench.report.Figures;
-import io.tidemark.runtime.Clock;
-import io.tidemark.runtime.SystemClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,12 +13,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command. Its own process has the clients and the slow bucket. After a failure the clusters' data and logs stay. */
+/** The command. Its own process has the clients and the slow bucket. */
 @Command(
         name = "tiering",
         mixinStandardHelpOptions = true,
@@ -38,12 +37,8 @@ public final class TieringCompare implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--dir",
-            required = true,
-            showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "directory for data and results; the results are kept")
-    private Path directory = Path.of(".");
+    @Mixin
+    private Sites sites = new Sites();
 
     @Option(
             names = "--parts",
@@ -63,17 +58,8 @@ public final class TieringCompare implements Callable<Integer> {
     @Option(names = "--quick", description = "smoke test: one short round")
     private boolean quick;
 
-    @Option(names = "--distribution", hidden = true, required = true)
-    private Path distribution = Path.of(".");
-
-    @Option(names = "--kafka-jars", hidden = true, required = true)
-    private Path kafkaJars = Path.of(".");
-
     @Option(names = "--kafka-fixtures", hidden = true, required = true)
     private Path kafkaFixtures = Path.of(".");
-
-    private final Clock clock = new SystemClock();
-    private Path run = Path.of(".");
 
     /** Runs the command. */
     public static void main(String[] words) {
@@ -92,7 +78,7 @@ public final class TieringCompare implements Callable<Integer> {
                 ? new Plan(1, Duration.ofSeconds(2), Duration.ofSeconds(2), 1, 80, figures)
                 : new Plan(
                         rounds, Duration.ofSeconds(windowSeconds), Duration.ofSeconds(warmUpSeconds), 20, 512, figures);
-        run = Files.createTempDirectory(Files.createDirectories(directory).toRealPath(), "tiering-");
+        sites.begin();
         try {
             if (parts.contains(Part.PRODUCE) || parts.contains(Part.READ)) {
                 measureBesideKafka(plan);
@@ -101,9 +87,7 @@ public final class TieringCompare implements Callable<Integer> {
                 measureOnSlowBucket(plan);
             }
         } finally {
-            Files.writeString(run.resolve("tables.md"), figures.table().markdown());
-            System.out.print(figures.table().text());
-            System.err.println("tiering: results in " + run);
+            sites.report(figures);
         }
         if (quick) {
             System.out.println("--quick: these figures are not meaningful");
@@ -114,12 +98,11 @@ public final class TieringCompare implements Callable<Integer> {
     private Site start(String system, List<String> settings) throws Exception {
         List<String> all = new ArrayList<>(settings);
         all.add("log.retention.check.interval.ms=1000");
-        Brokers.Setup setup = new Brokers.Setup(distribution.toAbsolutePath(), kafkaJars, "1g", all);
-        return new Site(system, new Brokers(system, setup, Files.createTempDirectory(run, system + "-"), clock), clock);
+        return sites.start(system, all);
     }
 
     private void measureBesideKafka(Plan plan) throws Exception {
-        Path store = Files.createDirectory(run.resolve("kafka-store"));
+        Path store = Files.createDirectory(sites.directory().resolve("kafka-store"));
         Site kafka = start(
                 Plan.KAFKA,
                 List.of(
@@ -147,10 +130,10 @@ public final class TieringCompare implements Callable<Integer> {
 
     private void measureOnSlowBucket(Plan plan) throws Exception {
         Path credentials = Files.createFile(
-                run.resolve("credentials"),
+                sites.directory().resolve("credentials"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(credentials, "aws_access_key_id=unchecked\naws_secret_access_key=unchecked\n");
-        Path store = run.resolve("bucket");
+        Path store = sites.directory().resolve("bucket");
         // With that object the first cluster takes the bucket without "tier init".
         try (SlowBucket bucket = new SlowBucket(store, List.of("clusters/next"))) {
             Site site = start(
