@@ -3,6 +3,7 @@ package io.tidemark.sim.plan;
 import io.tidemark.model.SafetyRules;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * All that a run is made of, but the choices that its parts draw: those follow from the seed and the part's name. Two runs of equal
@@ -72,181 +73,87 @@ public record SimPlan(
 
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                other,
-                clients,
-                lengthMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                racks,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.faults = other);
     }
 
     /** The same with other clients. */
     public SimPlan withClients(List<ClientPlan> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                other,
-                lengthMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                racks,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.clients = other);
     }
 
     /** The same, longer or shorter. */
     public SimPlan withLengthMs(long otherMs) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                otherMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                racks,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.lengthMs = otherMs);
     }
 
     /** The same with other members. */
     public SimPlan withMembers(List<MemberPlan> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                other,
-                transactions,
-                coordinatorLoops,
-                racks,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.members = other);
     }
 
     /** The same with other clients of transactions. */
     public SimPlan withTransactions(List<TxnClientPlan> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                members,
-                other,
-                coordinatorLoops,
-                racks,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.transactions = other);
     }
 
     /** The same with more or fewer loops. */
     public SimPlan withCoordinatorLoops(int other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                members,
-                transactions,
-                other,
-                racks,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.coordinatorLoops = other);
     }
 
     /** The same with more or fewer racks. */
     public SimPlan withRacks(int other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                other,
-                quotas,
-                tiering,
-                mirroring);
+        return with(copy -> copy.racks = other);
     }
 
     /** The same with other quotas. */
     public SimPlan withQuotas(List<QuotaStep> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                racks,
-                other,
-                tiering,
-                mirroring);
+        return with(copy -> copy.quotas = other);
     }
 
     /** The same with other tiering. */
     public SimPlan withTiering(Optional<TierPlan> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                racks,
-                quotas,
-                other,
-                mirroring);
+        return with(copy -> copy.tiering = other);
     }
 
     /** The same with another source. */
     public SimPlan withMirroring(Optional<MirrorPlan> other) {
-        return new SimPlan(
-                seed,
-                shape,
-                rules,
-                faults,
-                clients,
-                lengthMs,
-                members,
-                transactions,
-                coordinatorLoops,
-                racks,
-                quotas,
-                tiering,
-                other);
+        return with(copy -> copy.mirroring = other);
+    }
+
+    private SimPlan with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return copy.plan();
+    }
+
+    private final class Copy {
+        List<TimedFault> faults = SimPlan.this.faults;
+        List<ClientPlan> clients = SimPlan.this.clients;
+        long lengthMs = SimPlan.this.lengthMs;
+        List<MemberPlan> members = SimPlan.this.members;
+        List<TxnClientPlan> transactions = SimPlan.this.transactions;
+        int coordinatorLoops = SimPlan.this.coordinatorLoops;
+        int racks = SimPlan.this.racks;
+        List<QuotaStep> quotas = SimPlan.this.quotas;
+        Optional<TierPlan> tiering = SimPlan.this.tiering;
+        Optional<MirrorPlan> mirroring = SimPlan.this.mirroring;
+
+        SimPlan plan() {
+            return new SimPlan(
+                    seed,
+                    shape,
+                    rules,
+                    faults,
+                    clients,
+                    lengthMs,
+                    members,
+                    transactions,
+                    coordinatorLoops,
+                    racks,
+                    quotas,
+                    tiering,
+                    mirroring);
+        }
     }
 }
