@@ -185,6 +185,23 @@ final class GroupCopierTest implements LocalGroups {
         assertThat(stored.get("g")).isEqualTo(at(0, -1));
     }
 
+    // KAFKA-10048: MirrorMaker 2 left out offsets of 0. After a failover the consumer had none, began at the end, and
+    // missed the records that had come meanwhile.
+    // Fails if: an offset of 0 counts as none
+    @Test
+    void shouldCopyAnOffsetOfZeroAndKeepItThroughAFailover() {
+        commit("g", 0);
+        end = 0;
+        pass(1);
+        assertThat(stored).isEqualTo(Map.of("g", at(0, GroupSource.EPOCH)));
+
+        end = 100;
+        pass(5);
+        mirror(Mode.FAILED_OVER, 11);
+        pass(5);
+        assertThat(stored).isEqualTo(Map.of("g", at(0, GroupSource.EPOCH)));
+    }
+
     // KIP-1279
     @Test
     void shouldDropAnEpochThatIsNotBelowTheLeaders() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MirrorFailuresTest {
     private static final Duration WHILE = Duration.ofSeconds(2);
 
-    // M7; Redpanda's issue 31659: after a failover a new producer got the id of a copied one, and its writes were
+    // M7; redpanda#31659: after a failover a new producer got the id of a copied one, and its writes were
     // dropped as repeats.
     @Test
     void shouldStoreTheFirstBatchOfANewProducerAndRecognizeARetryOfACopiedOne() {
@@ -41,7 +41,7 @@ final class MirrorFailuresTest {
         assertThat(rig.readAll()).containsExactly("old", "new");
     }
 
-    // M6; Redpanda's issue 30785: after a leader change the log start passed the source's.
+    // M6; redpanda#30785: after a leader change the log start passed the source's.
     // Fails if: a mirror applies its own retention
     @Test
     void shouldKeepTheSourcesLogStartThroughLeaderChanges() {
@@ -58,7 +58,7 @@ final class MirrorFailuresTest {
         assertThat(rig.readAll()).isEqualTo(values(5, 40));
     }
 
-    // M8; Redpanda's issue 30996: a trim that had to wait was never applied once the partition was idle.
+    // M8; redpanda#30996: a trim that had to wait was never applied once the partition was idle.
     // Fails if: a trim is only tried when a response arrives
     @Test
     void shouldApplyATrimThatHadToWaitInAnIdlePartition() {
@@ -79,7 +79,7 @@ final class MirrorFailuresTest {
         assertThat(rig.readAll()).isEqualTo(values(8, 10));
     }
 
-    // M1; Redpanda's issues 25913 and 2316: a gap of more than 2^31 offsets overflowed a batch's offset delta.
+    // M1; redpanda#25913, redpanda#2316: a gap of more than 2^31 offsets overflowed a batch's offset delta.
     // Fails if: a gap gets one placeholder, whatever its size
     @Test
     void shouldCrossAGapOfMoreThanTwoBillionOffsets() {
@@ -102,7 +102,7 @@ final class MirrorFailuresTest {
         assertThat(rig.readAll()).isEqualTo(values(0, 4));
     }
 
-    // M1; Redpanda's issue 29861: ListOffsets' -1 was taken for "from the start".
+    // M1; redpanda#29861: ListOffsets' -1 was taken for "from the start".
     // Fails if: an offset of -1 counts as the source's log start
     @Test
     void shouldAskAgainWhenTheSourceHasNoOffsetToGive() {
@@ -122,7 +122,7 @@ final class MirrorFailuresTest {
         assertThat(rig.log().state().skippedOffsets()).isZero();
     }
 
-    // Redpanda's issue 28417: a busy partition got a small share of each fetch. KAFKA-4668: a new topic was copied from
+    // redpanda#28417: a busy partition got a small share of each fetch. KAFKA-4668: a new topic was copied from
     // its end.
     // Fails if: a partition's limit is below that of the response
     @Test
@@ -145,7 +145,7 @@ final class MirrorFailuresTest {
         assertThat(rig.readAll()).isEqualTo(values(0, 200));
     }
 
-    // M4; Redpanda's issue 16295: a marker was compacted before it was copied, so that the next one ended the wrong
+    // M4; redpanda#16295: a marker was compacted before it was copied, so that the next one ended the wrong
     // transaction.
     // Fails if: a mirror that was behind for longer than delete.retention.ms goes on over a gap
     @Test
@@ -172,7 +172,7 @@ final class MirrorFailuresTest {
         assertThat(rig.leader().view().lastStableOffset()).isZero();
     }
 
-    // M8; pull request 22248 of Kafka: MirrorMaker 2 said nothing when retention overtook it.
+    // M8; apache/kafka#22248: MirrorMaker 2 said nothing when retention overtook it.
     @Test
     void shouldCountTheOffsetsThatTheSourceDeletedBeforeTheyWereCopied() {
         MirrorRig rig = MirrorRig.linked();
@@ -189,7 +189,7 @@ final class MirrorFailuresTest {
         assertThat(rig.readAll()).isEqualTo(values(12, 15));
     }
 
-    // M1, M6; pull request 22248 of Kafka: MirrorMaker 2 went on in a topic that was created anew.
+    // M1, M6; apache/kafka#22248: MirrorMaker 2 went on in a topic that was created anew.
     // Fails if: neither the topic id nor the last batch is compared
     @ParameterizedTest
     @CsvSource({"KAFKA_2_4, another batch at offset 4", "KAFKA_2_8, created anew", "KAFKA_4, created anew"})
