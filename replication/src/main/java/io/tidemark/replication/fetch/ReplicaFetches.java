@@ -247,7 +247,7 @@ final class ReplicaFetches {
         Partition partition = found.get();
         FollowerCount outcome;
         try {
-            outcome = partition.countFollowerFetch(entry, session.follower(), nowNs);
+            outcome = partition.countFollowerFetch(entry, session.follower(), session.id(), nowNs);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             return refused(entry, ErrorCode.KAFKA_STORAGE_ERROR, -1);

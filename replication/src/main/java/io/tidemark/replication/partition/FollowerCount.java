@@ -14,7 +14,8 @@ public sealed interface FollowerCount {
     /**
      * Nothing was counted (I6): FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH (also for a broker that this leader does not
      * know as a replica yet), NOT_LEADER_OR_FOLLOWER, STALE_BROKER_EPOCH, INCONSISTENT_TOPIC_ID, OFFSET_OUT_OF_RANGE;
-     * OFFSET_NOT_AVAILABLE if the follower must wait until the leader has opened its tier.
+     * OFFSET_NOT_AVAILABLE if the follower must wait until the leader has opened its tier, or must repeat
+     * a fetch that may be from before its truncation.
      *
      * @param logStartOffset of the leader's local log
      * @param tierEndOffset if above 0, the follower is to restart its log there, from the tier

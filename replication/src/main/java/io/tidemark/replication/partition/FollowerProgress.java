@@ -15,6 +15,7 @@ final class FollowerProgress {
 
     private final int brokerId;
     private final long lagTimeMaxNs;
+    private final LateFetches lateFetches = new LateFetches();
 
     private boolean assigned;
     private boolean confirmed;
@@ -42,6 +43,10 @@ final class FollowerProgress {
 
     int brokerId() {
         return brokerId;
+    }
+
+    LateFetches lateFetches() {
+        return lateFetches;
     }
 
     /** The broker epoch of the last fetch, or {@link #UNSEEN_EPOCH}. */

@@ -171,6 +171,11 @@ final class LeaderRole {
         return follower.brokerEpoch() < progress.brokerEpoch() ? ErrorCode.STALE_BROKER_EPOCH : ErrorCode.NONE;
     }
 
+    /** Of an admitted follower. */
+    LateFetches lateFetches(Follower follower) {
+        return admitted(follower).lateFetches();
+    }
+
     /** Records that an admitted follower has all records below {@code at}, by a fetch in this leader epoch. */
     Advance onFetch(Follower follower, LogOffset at, LeaderNow now) {
         FollowerProgress progress = admitted(follower);

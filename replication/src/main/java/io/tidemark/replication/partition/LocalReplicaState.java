@@ -183,7 +183,7 @@ final class LocalReplicaState {
         }
     }
 
-    FollowerCount count(FetchEntry entry, Follower from, LeaderNow now) {
+    FollowerCount count(FetchEntry entry, Follower from, long session, LeaderNow now) {
         ErrorCode error = fence(entry);
         LeaderRole role = leader;
         if (error == ErrorCode.NONE && role != null) {
@@ -193,13 +193,15 @@ final class LocalReplicaState {
             return new FollowerCount.Refused(error, log.startOffset());
         }
         long offset = entry.fetchOffset();
-        Optional<EpochEnd> diverging = fence.divergence(log.epochs(), entry);
-        if (diverging.isPresent()) {
-            return new FollowerCount.Diverging(diverging.get());
-        }
         FollowerCount elsewhere = unlessContinues(entry, role.waitsFor(from.brokerId()), now.end());
+        if (elsewhere instanceof FollowerCount.Diverging && published.isMirror()) {
+            role.lateFetches(from).onDiverging(session, offset);
+        }
         if (elsewhere != null) {
             return elsewhere;
+        }
+        if (!role.lateFetches(from).admit(session, offset)) {
+            return new FollowerCount.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, log.startOffset());
         }
         Advance advance = entry.wantsRecords() ? role.onFetch(from, located(offset, now.end()), now) : unmoved();
         role.onLogStart(from, entry.followerLogStart());
@@ -207,8 +209,12 @@ final class LocalReplicaState {
         return new FollowerCount.Counted(advance);
     }
 
-    /** Null if the follower, whose log does not diverge, can continue from this one. */
+    /** Null if the follower can continue from this log. */
     private @Nullable FollowerCount unlessContinues(FetchEntry entry, boolean isMember, LogEnd end) {
+        Optional<EpochEnd> diverging = fence.divergence(log.epochs(), entry);
+        if (diverging.isPresent()) {
+            return new FollowerCount.Diverging(diverging.get());
+        }
         long offset = entry.fetchOffset();
         if (offset > end.offset() && published.isMirror()) {
             // A mirror's leader opens no epoch of its own, so an empty one has none in which the logs could diverge.

@@ -271,11 +271,18 @@ public final class Partition {
 
     /**
      * Records a follower's progress from its fetch. Checks fencing, divergence and the offset range first, then updates
-     * progress, high watermark and in-sync set, all under the lock. A fetch that fails a check changes nothing (I6).
+     * progress, high watermark and in-sync set, all under the lock. A fetch that fails a check moves none of them (I6).
+     *
+     * @param session the id of its fetch session
      */
-    public FollowerCount countFollowerFetch(FetchEntry entry, Follower from, long nowNs) {
+    public FollowerCount countFollowerFetch(FetchEntry entry, Follower from, long session, long nowNs) {
         long brokerEpoch = localBrokerEpoch.getAsLong();
-        return locked(() -> replica.count(entry, from, replica.now(nowNs, brokerEpoch)));
+        return locked(() -> replica.count(entry, from, session, replica.now(nowNs, brokerEpoch)));
+    }
+
+    /** The same for a follower whose fetches all arrive in order. */
+    public FollowerCount countFollowerFetch(FetchEntry entry, Follower from, long nowNs) {
+        return countFollowerFetch(entry, from, 0, nowNs);
     }
 
     /**
