@@ -5,6 +5,7 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class SimWorld {
     /** More tasks than this in one moment, and no time will ever pass again. */
     private static final int MOST_TASKS_OF_AN_EVENT = 1_000_000;
+
+    /** The origin of the controller's floors, stated a second time. */
+    private static final long FLOOR_ORIGIN_MS =
+            Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final ManualClock clock;
     private final ManualScheduler scheduler;
@@ -74,6 +79,11 @@ public final class SimWorld {
     /** The clock of the world; processes have their own, which may drift. */
     public ManualClock clock() {
         return clock;
+    }
+
+    /** The epoch that its wall clock stands for. */
+    public long epochFloor() {
+        return (clock.wallMs() - FLOOR_ORIGIN_MS) / 1_000;
     }
 
     /** Timers that belong to no process: faults, the network, ZooKeeper's servers. */

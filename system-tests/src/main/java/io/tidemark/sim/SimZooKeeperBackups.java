@@ -40,7 +40,7 @@ public final class SimZooKeeperBackups {
     /** Restores the latest backup, and announces that as {@code zk mark-restored} does. */
     public void restoreAndAnnounce() {
         goBack();
-        cluster.checks().restored(new TreeSet<>());
+        cluster.checks().restored(new TreeSet<>(), cluster.world().epochFloor());
         ZkTree tree = cluster.zooKeeper().tree();
         long session = tree.openSession();
         ZkResult<List<ZkStat>> written = tree.multi(
@@ -68,7 +68,7 @@ public final class SimZooKeeperBackups {
                 unaware.add(host.id());
             }
         }
-        cluster.checks().restored(unaware);
+        cluster.checks().restored(unaware, cluster.world().epochFloor());
     }
 
     private void goBack() {

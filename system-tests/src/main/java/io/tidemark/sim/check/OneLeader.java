@@ -1,5 +1,7 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView;
 import java.util.SortedMap;
@@ -8,6 +10,9 @@ import java.util.TreeMap;
 /** A leader epoch has one leader, and that is one process: a later one never leads in it (I9, I10). */
 final class OneLeader implements Invariant {
     private final SortedMap<TopicPartition, SortedMap<Integer, Leader>> byEpoch = new TreeMap<>();
+
+    /** That a partition which is or was a mirror has been led in. */
+    private int highestMirrorEpoch = -1;
 
     private record Leader(int brokerId, long processNonce) {}
 
@@ -26,7 +31,21 @@ final class OneLeader implements Invariant {
         }
     }
 
+    /**
+     * ZooKeeper was restored. If a source has driven a mirror's epoch above the clock's floor, the epochs from there on that no broker had
+     * stored may be used again (docs/recovery.md).
+     */
+    void restored(long clockFloor) {
+        if (highestMirrorEpoch >= clockFloor) {
+            byEpoch.values().forEach(leaders -> leaders.keySet().removeIf(epoch -> epoch >= clockFloor));
+        }
+    }
+
     private void check(ReplicaMirror mirror, int epoch) {
+        PartitionState state = mirror.state();
+        if (state != null && state.mirror().mode() != MirrorState.Mode.NONE) {
+            highestMirrorEpoch = Math.max(highestMirrorEpoch, epoch);
+        }
         Leader now = new Leader(mirror.brokerId(), mirror.processNonce());
         Leader first = byEpoch.computeIfAbsent(mirror.partition(), unseen -> new TreeMap<>())
                 .putIfAbsent(epoch, now);

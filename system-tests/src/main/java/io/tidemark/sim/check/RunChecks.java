@@ -34,6 +34,7 @@ public final class RunChecks {
     private final SortedMap<TopicPartition, Accountable> accountable = new TreeMap<>();
     private final SortedMap<TopicPartition, SortedMap<Long, String>> acked = new TreeMap<>();
     private final Look.History history;
+    private final OneLeader oneLeader = new OneLeader();
     private final List<Invariant> invariants;
     private final SortedSet<Integer> unaware = new TreeSet<>();
     private List<Acknowledged> acknowledged = new ArrayList<>();
@@ -55,7 +56,7 @@ public final class RunChecks {
     }
 
     /** All invariants, in the order in which they run. */
-    private static List<Invariant> invariants(CheckSettings settings) {
+    private List<Invariant> invariants(CheckSettings settings) {
         List<Invariant> all = new ArrayList<>();
         all.add(new CommittedOnce());
         if (settings.truncation() == TruncationMode.LEADER_EPOCH) {
@@ -67,7 +68,7 @@ public final class RunChecks {
         all.add(new StateSteps(settings.unclean()));
         all.add(new MarksInOrder(settings.truncation()));
         all.add(new CleanedBelowHighWatermark());
-        all.add(new OneLeader());
+        all.add(oneLeader);
         all.add(new CopiesKept());
         return all;
     }
@@ -133,8 +134,10 @@ public final class RunChecks {
      * ZooKeeper went back to a backup.
      *
      * @param cannotTell brokers whose disks show nothing that the backup lacks; none if the restore is announced
+     * @param clockFloor the epoch that the clock stands for now
      */
-    public void restored(SortedSet<Integer> cannotTell) {
+    public void restored(SortedSet<Integer> cannotTell, long clockFloor) {
+        oneLeader.restored(clockFloor);
         wasRestored = true;
         unaware.clear();
         unaware.addAll(cannotTell);

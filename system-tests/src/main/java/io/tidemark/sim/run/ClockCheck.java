@@ -9,7 +9,6 @@ import io.tidemark.sim.Topics;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.Violation;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,10 +20,6 @@ import java.util.TreeSet;
 final class ClockCheck {
     /** The tolerance of brokers, and as much again for the small jumps and drifts of the mix. */
     private static final long MARGIN_MS = Duration.ofMinutes(2).toMillis();
-
-    /** The origin of the controller's floors, stated a second time. */
-    private static final long FLOOR_ORIGIN_MS =
-            Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final SimCluster cluster;
     private final Topics topics;
@@ -45,7 +40,7 @@ final class ClockCheck {
                 checkStarts(partition);
             }
         }
-        checkEpoch(nowMs);
+        checkEpoch();
         cluster.hosts().values().forEach(host -> checkStoredTime(host, nowMs));
     }
 
@@ -61,7 +56,7 @@ final class ClockCheck {
         }
     }
 
-    private void checkEpoch(long nowMs) {
+    private void checkEpoch() {
         known.retainAll(cluster.checks().partitions());
         for (TopicPartition partition : cluster.checks().partitions()) {
             if (known.add(partition)) {
@@ -69,7 +64,7 @@ final class ClockCheck {
                 highestFirstEpoch = Math.max(highestFirstEpoch, first.leaderEpoch());
             }
         }
-        long floor = Math.max(highestFirstEpoch, (nowMs - FLOOR_ORIGIN_MS) / 1_000);
+        long floor = Math.max(highestFirstEpoch, cluster.world().epochFloor());
         PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
         if (state != null && state.leaderEpoch() > floor + MARGIN_MS / 1_000) {
             throw new Violation("FloorsInTime", "I26: the leader epoch was raised to a future time: " + state);

@@ -1,12 +1,18 @@
 package io.tidemark.sim.check;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class OneLeaderTest {
     private final CheckRig rig = new CheckRig();
@@ -37,6 +43,22 @@ final class OneLeaderTest {
         assertThatThrownBy(() -> rig.check(invariant))
                 .isInstanceOf(Violation.class)
                 .hasMessage("I9: brokers 1 and 2 both lead t-0 in epoch 0");
+    }
+
+    // Fails if: a restore excuses an epoch that the clock covers, or one that no mirror has driven above it
+    @ParameterizedTest
+    @CsvSource({"true, 50, true", "true, 51, false", "false, 50, false"})
+    void shouldExcuseAfterARestoreOnlyAMirrorsEpochAboveTheClock(boolean isMirror, long floor, boolean isExcused) {
+        PartitionState high = CheckRig.state(1, 50, 50, 1, 2, 3)
+                .withMirror(isMirror ? MirrorState.copying("old", new UUID(1, 1), 0) : MirrorState.NONE);
+        rig.replica(1).shows(high, Role.LEADER, 1);
+        rig.check(invariant);
+
+        invariant.restored(floor);
+        rig.replica(2).shows(high, Role.LEADER, 1);
+
+        assertThat(catchThrowableOfType(Violation.class, () -> rig.check(invariant)) == null)
+                .isEqualTo(isExcused);
     }
 
     // I10: a new process leads by an old push
