@@ -76,6 +76,12 @@ final class CopiedOffsets {
                 records.add(new GroupRecord(RecordKey.offset(stored.id, partition), offset));
             }
         }
+        for (TopicPartition partition : copy.deleted()) {
+            Offset old = stored.offsets().get(partition);
+            if (old != null && old.link().equals(copy.link())) {
+                records.add(new GroupRecord(RecordKey.offset(stored.id, partition), null));
+            }
+        }
         return store(stored, copy, records)
                 ? new GroupCopy.Stored(own, withoutMetadata)
                 : new GroupCopy.Failed("its offsets need another write");

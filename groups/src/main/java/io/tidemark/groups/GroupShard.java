@@ -31,6 +31,7 @@ import io.tidemark.groups.Response.Listing;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.model.internal.GroupCopy;
 import java.util.ArrayList;
@@ -38,7 +39,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -195,6 +198,16 @@ public final class GroupShard {
     /** The groups whose joins are held back. */
     public List<GroupCopy.Waiting> waiting() {
         return heldJoins.waiting();
+    }
+
+    /** The partitions of which a link has copied offsets, for one group or for all that have some. */
+    public SortedMap<String, SortedSet<TopicPartition>> copied(String link, Optional<String> only) {
+        SortedMap<String, SortedSet<TopicPartition>> copied = new TreeMap<>();
+        only.map(id -> groups.subMap(id, id + '\0'))
+                .orElse(groups)
+                .forEach((id, group) -> copied.put(id, group.stored.copiedBy(link)));
+        copied.values().removeIf(Set::isEmpty);
+        return copied;
     }
 
     /** The {@link Footprint} of all groups. */

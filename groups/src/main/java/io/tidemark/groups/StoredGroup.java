@@ -145,6 +145,19 @@ final class StoredGroup {
         return copies > 0;
     }
 
+    /** The partitions whose offsets have the link's tag, in a new set. */
+    SortedSet<TopicPartition> copiedBy(String link) {
+        SortedSet<TopicPartition> partitions = new TreeSet<>();
+        if (hasCopies()) {
+            offsets.forEach((partition, offset) -> {
+                if (offset.link().equals(link)) {
+                    partitions.add(partition);
+                }
+            });
+        }
+        return partitions;
+    }
+
     /** The tags of its offsets, in a new set. */
     SortedSet<String> copyingLinks() {
         SortedSet<String> links = new TreeSet<>();

@@ -132,6 +132,22 @@ final class CopiedOffsetsTest {
         assertThat(shard.offsets(GROUP)).containsExactly(5L, 7L);
     }
 
+    @Test
+    void shouldDeleteOnlyCopiedOffsetsThatTheSourceHasDeleted() {
+        copy(Intent.FOLLOW, 5, 6);
+        GroupCopy deletion = new GroupCopy(LINK, GROUP, new TreeMap<>(), new TreeSet<>(List.of(FIRST)), Intent.FOLLOW);
+
+        assertThat(copy(deletion)).isEqualTo(STORED);
+        shard.failOver();
+        assertThat(shard.offsets(GROUP)).containsExactly(6L);
+
+        copy(Intent.FOLLOW, 5, 6);
+        change(COPYING, false);
+        change(COPYING, true);
+        assertThat(copy(deletion)).isEqualTo(STORED);
+        assertThat(shard.offsets(GROUP)).containsExactly(5L, 6L);
+    }
+
     // KAFKA-19794
     @Test
     void shouldCopyNeitherOverAnOwnOffsetNorIntoAGroupWithMembers() {

@@ -27,6 +27,7 @@ import io.tidemark.groups.assign.Assignor;
 import io.tidemark.groups.assign.RangeAssignor;
 import io.tidemark.groups.assign.UniformAssignor;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.runtime.Cancellable;
@@ -244,6 +245,16 @@ public final class ShardLoop implements GroupCoordinator {
         shards.readAll(
                 decider -> decider.shard().waiting(),
                 parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
+    }
+
+    /** {@link GroupShard#copied} of the loaded shards. */
+    public void copied(
+            String link, Optional<String> only, Consumer<SortedMap<String, SortedSet<TopicPartition>>> callback) {
+        shards.readAll(decider -> decider.shard().copied(link, only), parts -> {
+            SortedMap<String, SortedSet<TopicPartition>> all = new TreeMap<>();
+            parts.forEach(all::putAll);
+            callback.accept(all);
+        });
     }
 
     /** Runs a {@link GroupEvent.ForgetOffsets} in each partition of the offsets topic that this broker leads. */

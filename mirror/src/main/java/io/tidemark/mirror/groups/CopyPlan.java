@@ -13,7 +13,9 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.GroupCopy.Position;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,6 +29,7 @@ final class CopyPlan {
     private final SourceOffsets source;
     private final SortedMap<TopicPartition, Position> offsets = new TreeMap<>();
     private final SortedSet<String> otherTopics = new TreeSet<>();
+    private final SortedSet<TopicPartition> deleted = new TreeSet<>();
     private Optional<String> obstacle;
 
     /**
@@ -41,11 +44,13 @@ final class CopyPlan {
             SortedMap<TopicPartition, Long> ends,
             SafetyRules rules) {}
 
-    CopyPlan(Facts facts, SourceOffsets source) {
+    /** @param copied the partitions of which earlier offsets are stored here */
+    CopyPlan(Facts facts, SourceOffsets source, Set<TopicPartition> copied) {
         this.facts = facts;
         this.source = source;
         this.obstacle = source.gap();
         source.offsets().forEach(this::add);
+        deleted.addAll(copied.stream().filter(this::isDeleted).toList());
     }
 
     /** Whether the link copies the offsets of that partition. */
@@ -54,12 +59,28 @@ final class CopyPlan {
         return mirror.link().equals(link) && (mirror.isMirror() || mirror.mode() == Mode.PROMOTED);
     }
 
+    /** Whether an offset that the source deletes is deleted here. After a promotion, cleaning up the source must cost no offset. */
+    static boolean followsDeletions(SortedMap<String, TopicState> topics, TopicPartition partition) {
+        PartitionState state = stateOf(topics, partition);
+        return state != null && state.mirror().mode() == Mode.COPYING;
+    }
+
+    static @Nullable PartitionState stateOf(SortedMap<String, TopicState> topics, TopicPartition partition) {
+        TopicState topic = topics.get(partition.topic());
+        return topic == null ? null : topic.partitions().get(partition.partition());
+    }
+
     SourceOffsets source() {
         return source;
     }
 
     SortedMap<TopicPartition, Position> offsets() {
         return offsets;
+    }
+
+    /** Those whose offsets the source has deleted, or let expire. */
+    SortedSet<TopicPartition> deleted() {
+        return deleted;
     }
 
     /** Why the group would skip or repeat records if it moved now. */
@@ -72,9 +93,21 @@ final class CopyPlan {
         return otherTopics;
     }
 
+    /** A source also leaves out the offsets of a topic that it has deleted, or that the link may not describe. */
+    private boolean isDeleted(TopicPartition partition) {
+        PartitionState state = stateOf(facts.topics(), partition);
+        SourceMetadata.Topic atSource = facts.sourceTopics().get(partition.topic());
+        return source.gap().isEmpty()
+                && !source.offsets().containsKey(partition)
+                && followsDeletions(facts.topics(), partition)
+                && atSource != null
+                && atSource.error() == KafkaError.NONE
+                && !differ(atSource.id(), Objects.requireNonNull(state).mirror().sourceTopicId());
+    }
+
     private void add(TopicPartition partition, Committed committed) {
         TopicState topic = facts.topics().get(partition.topic());
-        PartitionState state = topic == null ? null : topic.partitions().get(partition.partition());
+        PartitionState state = stateOf(facts.topics(), partition);
         if (state != null && isCopied(facts.link(), state)) {
             add(state, facts.sourceTopics().get(partition.topic()), committed);
         } else if (state == null && isComing(partition.topic(), topic)) {
@@ -108,7 +141,9 @@ final class CopyPlan {
         } else if (committed.offset() > end && facts.rules().keeps(SafetyRule.OFFSET_WITHIN_MIRROR)) {
             offsets.put(partition, new Position(state.topicId(), end, -1, committed.metadata()));
             if (mirror.isMirror()) {
-                waitFor("the mirror " + partition + " has not reached the offset " + committed.offset());
+                waitFor(
+                        "the mirror " + partition + " has not reached the offset " + committed.offset()
+                                + "; if its lag is 0, the source has not either, and only mirror move-group --force moves the group, to the end");
             }
         } else {
             // A consumer whose epoch is not below the leader's waits for newer metadata, or takes own records for

@@ -18,6 +18,7 @@ import io.tidemark.text.internal.Escapes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +71,8 @@ final class GroupLink {
                         .thenCompose(activity -> activity == Activity.ACTIVE && !isThorough
                                 ? CompletableFuture.completedFuture(new Sighting(true, Optional.empty()))
                                 : groups.offsets(broker, List.of(group), !isThorough)
-                                        .thenCompose(this::plan)
+                                        .thenCombine(copied(Optional.of(group)), this::plan)
+                                        .thenCompose(plans -> plans)
                                         .thenCompose(plans -> sighting(
                                                 broker, group, activity, Objects.requireNonNull(plans.get(group))))));
     }
@@ -83,21 +86,29 @@ final class GroupLink {
         return known.thenApply(found -> new Sighting(found == Activity.ACTIVE, Optional.of(plan)));
     }
 
-    /** Costs in proportion to the offsets. */
-    CompletableFuture<SortedMap<String, CopyPlan>> plan(SortedMap<String, SourceOffsets> byGroup) {
+    CompletableFuture<SortedMap<String, SortedSet<TopicPartition>>> copied(Optional<String> only) {
+        return ask(done -> local().copied(link.name(), only, done));
+    }
+
+    /**
+     * Costs in proportion to the offsets.
+     *
+     * @param stored as {@link #copied}; empty to plan no deletions
+     */
+    CompletableFuture<SortedMap<String, CopyPlan>> plan(
+            SortedMap<String, SourceOffsets> byGroup, SortedMap<String, SortedSet<TopicPartition>> stored) {
         SortedMap<String, TopicState> topics = local().topics();
         SortedMap<TopicPartition, TopicId> copied = new TreeMap<>();
         SortedSet<String> names = new TreeSet<>();
-        byGroup.values()
-                .forEach(each -> each.offsets().keySet().forEach(partition -> {
-                    TopicState topic = topics.get(partition.topic());
-                    PartitionState state =
-                            topic == null ? null : topic.partitions().get(partition.partition());
+        Stream.concat(byGroup.values().stream().map(each -> each.offsets().keySet()), stored.values().stream())
+                .flatMap(Set::stream)
+                .forEach(partition -> {
+                    PartitionState state = CopyPlan.stateOf(topics, partition);
                     if (state != null && CopyPlan.isCopied(link.name(), state)) {
                         copied.put(partition, state.topicId());
                         names.add(partition.topic());
                     }
-                }));
+                });
         return source.metadata(names)
                 .thenCompose(metadata -> this.<SortedMap<TopicPartition, Long>>ask(
                                 done -> local().copiedEnds(copied, done))
@@ -105,7 +116,8 @@ final class GroupLink {
                             CopyPlan.Facts facts = new CopyPlan.Facts(
                                     link.name(), scope(), topics, metadata.topics(), ends, environment.rules());
                             SortedMap<String, CopyPlan> plans = new TreeMap<>();
-                            byGroup.forEach((group, offsets) -> plans.put(group, new CopyPlan(facts, offsets)));
+                            byGroup.forEach((group, offsets) -> plans.put(
+                                    group, new CopyPlan(facts, offsets, stored.getOrDefault(group, new TreeSet<>()))));
                             return plans;
                         }));
     }
@@ -157,8 +169,12 @@ final class GroupLink {
         if (isClosed) {
             return CompletableFuture.completedFuture(new GroupCopy.Failed("the link has changed"));
         }
-        GroupCopy copy =
-                new GroupCopy(link.name(), group, plan.map(CopyPlan::offsets).orElseGet(TreeMap::new), intent);
+        GroupCopy copy = new GroupCopy(
+                link.name(),
+                group,
+                plan.map(CopyPlan::offsets).orElseGet(TreeMap::new),
+                plan.map(CopyPlan::deleted).orElseGet(TreeSet::new),
+                intent);
         return ask(done -> local().store(copy, done));
     }
 

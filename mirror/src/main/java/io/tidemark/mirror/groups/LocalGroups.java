@@ -6,7 +6,9 @@ import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.mirror.MirrorLink;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /** This cluster, and this broker's group coordinator. Thread-safe, and never blocks. Each callback runs once, on any thread. */
@@ -26,6 +28,9 @@ public interface LocalGroups {
 
     /** The result comes once what it reports is committed. */
     void store(GroupCopy copy, Consumer<GroupCopy.Result> callback);
+
+    /** The partitions of which the link has copied offsets, for one group or for all that have some. */
+    void copied(String link, Optional<String> only, Consumer<SortedMap<String, SortedSet<TopicPartition>>> callback);
 
     void waiting(Consumer<List<GroupCopy.Waiting>> callback);
 }

@@ -3,6 +3,8 @@ package io.tidemark.mirror.groups;
 import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.groups.SourceGroups.Activity;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.GroupCopy;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,11 +62,17 @@ final class Pulls {
         private final SortedSet<String> listed = new TreeSet<>();
         private final SortedMap<String, String> problems = new TreeMap<>();
         private final SortedMap<String, String> moved = new TreeMap<>();
+
+        /** The copied offsets that the source has not shown in this round. */
+        private final SortedMap<String, SortedSet<TopicPartition>> unseen = new TreeMap<>();
+
         private int openBrokers;
 
         void start() {
             link.settle(
-                    link.source.metadata(List.of()),
+                    link.copied(Optional.empty())
+                            .thenAccept(unseen::putAll)
+                            .thenCompose(done -> link.source.metadata(List.of())),
                     metadata -> {
                         unreachableSinceNs = OptionalLong.empty();
                         openBrokers = metadata.brokers().size();
@@ -106,7 +114,7 @@ final class Pulls {
             link.settle(
                     link.groups
                             .offsets(broker, List.copyOf(some.keySet()), false)
-                            .thenCompose(link::plan)
+                            .thenCompose(offsets -> link.plan(offsets, new TreeMap<>()))
                             .thenCompose(this::store)
                             .thenCompose(plans -> watch(broker, plans, some, askedNs)),
                     done -> pull(broker, left),
@@ -119,6 +127,8 @@ final class Pulls {
             List<CompletableFuture<Void>> writes = new ArrayList<>();
             plans.forEach((group, plan) -> {
                 plan.source().gap().ifPresent(gap -> problems.put(group, gap));
+                unseen.getOrDefault(group, new TreeSet<>())
+                        .removeAll(plan.source().offsets().keySet());
                 if (!plan.offsets().isEmpty()) {
                     writes.add(link.store(group, Optional.of(plan), GroupCopy.Intent.FOLLOW)
                             .thenAccept(result -> {
@@ -165,6 +175,7 @@ final class Pulls {
             }
             if (problems.containsKey(ALL_GROUPS)) {
                 link.source.distrustMetadata();
+                unseen.clear();
                 stillUsed.forEach((group, problem) -> {
                     if (!listed.contains(group)) {
                         moved.put(group, problem);
@@ -176,7 +187,31 @@ final class Pulls {
             stillUsed = moved;
             link.report(LinkProblems.Kind.GROUP, problems);
             link.report(LinkProblems.Kind.MOVED_GROUP, moved);
-            isRunning = false;
+            SortedMap<String, TopicState> topics = link.local().topics();
+            unseen.values()
+                    .removeIf(partitions ->
+                            partitions.stream().noneMatch(each -> CopyPlan.followsDeletions(topics, each)));
+            deleteUnseen();
+        }
+
+        /** Asks each group's coordinator again, so that nothing is deleted on the word of one response. The next round repeats what fails. */
+        private void deleteUnseen() {
+            if (unseen.isEmpty() || link.isPaused()) {
+                isRunning = false;
+                return;
+            }
+            String group = unseen.firstKey();
+            unseen.remove(group);
+            link.settle(
+                    link.look(group, true)
+                            .thenCompose(sighting -> link.store(group, sighting.plan(), GroupCopy.Intent.FOLLOW)),
+                    result -> deleteUnseen(),
+                    failure -> {
+                        if (failure.kind() != SourceException.Kind.DENIED) {
+                            unseen.clear();
+                        }
+                        deleteUnseen();
+                    });
         }
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.MirrorSettings;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -109,12 +111,23 @@ final class GroupCopierTest implements LocalGroups {
             callback.accept(new GroupCopy.HasMoved());
             return;
         }
+        copy.deleted().forEach(partition -> stored.remove(copy.group()));
         copy.offsets().values().forEach(position -> stored.put(copy.group(), position));
         if (copy.intent() != Intent.FOLLOW) {
             moved.add(copy.group());
             joining.remove(copy.group());
         }
         callback.accept(new GroupCopy.Stored(0, 0));
+    }
+
+    @Override
+    public void copied(
+            String link, Optional<String> only, Consumer<SortedMap<String, SortedSet<TopicPartition>>> callback) {
+        SortedMap<String, SortedSet<TopicPartition>> copied = new TreeMap<>();
+        stored.keySet().stream()
+                .filter(group -> !moved.contains(group) && only.orElse(group).equals(group))
+                .forEach(group -> copied.put(group, new TreeSet<>(List.of(ORDERS))));
+        callback.accept(copied);
     }
 
     @Override
@@ -147,6 +160,11 @@ final class GroupCopierTest implements LocalGroups {
         pass(5);
         assertThat(outcomes).hasSize(1);
         return outcomes.get(0);
+    }
+
+    private static String notReached(long offset) {
+        return "the mirror orders-0 has not reached the offset " + offset
+                + "; if its lag is 0, the source has not either, and only mirror move-group --force moves the group, to the end";
     }
 
     private static Position at(long offset, int epoch) {
@@ -202,6 +220,58 @@ final class GroupCopierTest implements LocalGroups {
         assertThat(stored).isEqualTo(Map.of("g", at(0, GroupSource.EPOCH)));
     }
 
+    // KAFKA-19107: a group that was deleted in order to read all again resumed from its copied offsets.
+    @Test
+    void shouldDeleteTheOffsetsAndGroupsThatTheSourceHasDeleted() {
+        List.of("g-kept", "g-deleted", "g-cleared").forEach(group -> commit(group, 9));
+        pass(1);
+        source.groups.remove("g-deleted");
+        source.group("g-cleared").offsets.clear();
+        pass(5);
+
+        assertThat(stored).containsOnlyKeys("g-kept");
+    }
+
+    @Test
+    void shouldMoveAGroupWithoutTheOffsetsThatWereDeletedSinceTheLastRound() {
+        commit("g", 9);
+        pass(1);
+        source.groups.remove("g");
+        joining.add("g");
+        pass(1);
+
+        assertThat(moved).containsExactly("g");
+        assertThat(stored).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"promoted", "stopped", "created anew", "denied", "only unlisted"})
+    void shouldKeepAnOffsetThatIsMissingForAnotherReason(String reason) {
+        commit("g", 9);
+        pass(1);
+        GroupSource.Group group = source.groups.remove("g");
+        switch (reason) {
+            case "promoted" -> mirror(Mode.PROMOTED, 11);
+            case "stopped" -> mirror(Mode.STOPPED, 11);
+            case "created anew" -> source.topicId = new UUID(8, 8);
+            case "denied" ->
+                source.tamper = response -> response instanceof OffsetFetchMessages.Response
+                        ? new OffsetFetchMessages.Response(List.of(new OffsetFetchMessages.GroupResult(
+                                "g", List.of(), KafkaError.GROUP_AUTHORIZATION_FAILED)))
+                        : response;
+            default -> {
+                source.groups.put("g", group);
+                source.tamper = response -> response instanceof ListGroupsMessages.Response
+                        ? new ListGroupsMessages.Response(KafkaError.NONE, List.of())
+                        : response;
+            }
+        }
+        joining.add("g");
+        pass(11);
+
+        assertThat(stored).isEqualTo(Map.of("g", at(9, GroupSource.EPOCH)));
+    }
+
     // KIP-1279
     @Test
     void shouldDropAnEpochThatIsNotBelowTheLeaders() {
@@ -234,7 +304,7 @@ final class GroupCopierTest implements LocalGroups {
 
         commit("g", 120).state = "Empty";
         pass(1.5);
-        assertThat(reported()).endsWith("the mirror orders-0 has not reached the offset 120");
+        assertThat(reported()).endsWith(notReached(120));
         assertThat(moved).isEmpty();
 
         end = 120;
@@ -411,7 +481,7 @@ final class GroupCopierTest implements LocalGroups {
         commit("g-ahead", 150);
         commit("g-silent", 50);
         assertNeedsForce("g-active", 1, "it still has members at the source");
-        assertNeedsForce("g-ahead", 1, "the mirror orders-0 has not reached the offset 150");
+        assertNeedsForce("g-ahead", 1, notReached(150));
         assertNeedsForce("g-typo", 0, "it has no offsets of the link's topics at the source");
         source.isDown = true;
         assertNeedsForce("g-down", 0, "it is down");

@@ -9,7 +9,9 @@ import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.server.lag.ClusterLags;
 import io.tidemark.server.lag.Position;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -58,6 +60,12 @@ record GroupMirroring(BrokerContext context, Groups groups, ClusterLags lags) im
     @Override
     public void store(GroupCopy copy, Consumer<GroupCopy.Result> callback) {
         groups.coordinator().copy(copy, callback);
+    }
+
+    @Override
+    public void copied(
+            String link, Optional<String> only, Consumer<SortedMap<String, SortedSet<TopicPartition>>> callback) {
+        groups.coordinator().copied(link, only, callback);
     }
 
     @Override
