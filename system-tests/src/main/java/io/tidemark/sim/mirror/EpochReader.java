@@ -57,6 +57,9 @@ final class EpochReader {
     private int epoch = -1;
     private int validatedIn = -1;
 
+    /** The leader epoch in which the position was committed here, at the latest. */
+    private int reachedIn = -1;
+
     EpochReader(ProcessThreads threads, KafkaNetwork network, CopiedLog log, Isolation isolation, Counts counts) {
         this.log = log;
         this.partition = log.partition();
@@ -115,6 +118,7 @@ final class EpochReader {
                     queries.offsets(one(leaderEpoch), reset, isolation),
                     found -> onFound(found, leader, leaderEpoch, start -> {
                         seek(start.offset(), start.epoch());
+                        reachedIn = leaderEpoch;
                     }));
         } else if (epoch > leaderEpoch) {
             if (log.leader()
@@ -151,9 +155,16 @@ final class EpochReader {
         counts.add(MirrorCoverage.VALIDATIONS);
         validatedIn = leaderEpoch;
         if (end.offset() < offset) {
-            checks.onFall(offset, "is told that its epoch " + epoch + " ends at " + end.offset());
+            onBeyondEnd(leaderEpoch, offset, "is told that its epoch " + epoch + " ends at " + end.offset());
             seek(end.offset(), end.epoch());
             validatedIn = leaderEpoch;
+        }
+    }
+
+    /** A copied epoch does not fence a deposed leader, which lacks what its successors have copied. */
+    private void onBeyondEnd(int leaderEpoch, long position, String what) {
+        if (leaderEpoch >= reachedIn) {
+            checks.onFall(position, what);
         }
     }
 
@@ -170,6 +181,7 @@ final class EpochReader {
                     response.responses().get(0).partitions().get(0);
             if (result.errorCode() == KafkaError.NONE) {
                 take(result);
+                reachedIn = Math.max(reachedIn, leaderEpoch);
                 afterPause(() -> {
                     jumpSometimes();
                     poll(leader, leaderEpoch);
@@ -177,7 +189,7 @@ final class EpochReader {
                 return;
             }
             if (result.errorCode() == KafkaError.OFFSET_OUT_OF_RANGE) {
-                checks.onFall(offset < log.releasedBelow() ? 0 : offset, "is out of range");
+                onBeyondEnd(leaderEpoch, offset < log.releasedBelow() ? 0 : offset, "is out of range");
                 seek(-1, -1);
             }
             retry();
@@ -224,6 +236,7 @@ final class EpochReader {
         } else {
             BatchMark batch = random.pick(consumed);
             seek(batch.lastOffset() + 1, batch.epoch());
+            reachedIn = log.leader().orElseThrow().view().leaderEpoch();
         }
     }
 

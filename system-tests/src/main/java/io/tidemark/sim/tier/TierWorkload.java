@@ -239,7 +239,11 @@ public final class TierWorkload {
             return Optional.of("the tier ends at " + head.endOffset() + ", below "
                     + leader.view().lastStableOffset() + status);
         }
-        long mostBytes = plan.local().bytes() + 2L * TierSetup.SEGMENT_BYTES;
+        // A stopped mirror may end in a transaction that stays open, and what is behind its start is not uploaded.
+        long unstableBytes = state.mirror().isMirror()
+                ? leader.log().bytesBehindEnd(leader.view().lastStableOffset())
+                : 0;
+        long mostBytes = Math.max(plan.local().bytes(), unstableBytes) + 2L * TierSetup.SEGMENT_BYTES;
         return state.replicas().stream()
                 .filter(id -> plan.local().bytes() > 0
                         && cluster.partitionOf(id, state.partition())
