@@ -74,10 +74,16 @@ final class HistoryCheck {
         if (timed.isFinished()) {
             findings.add(partlyAcknowledged(promised).allowedIf(mayLose));
         }
-        findings.add(noted(Recording.STUCK, "the final read could not reach the end of a partition"));
-        findings.add(noted(Recording.CLIENT_ERROR, "a client threw an exception that its interface does not declare"));
-        findings.add(noted(Recording.EXPECTATION_FAILED, "the scenario's expectation was not met"));
+        findings.addAll(noted());
         return findings;
+    }
+
+    /** What the harness itself noted as wrong. */
+    List<Finding> noted() {
+        return List.of(
+                noted(Recording.STUCK, "the final read could not reach the end of a partition"),
+                noted(Recording.CLIENT_ERROR, "a client threw an exception that its interface does not declare"),
+                noted(Recording.EXPECTATION_FAILED, "the scenario's expectation was not met"));
     }
 
     /** A few of the gravest cases, evenly from the first to the last: where a loss ends often tells what caused it. */

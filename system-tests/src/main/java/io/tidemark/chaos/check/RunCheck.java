@@ -10,6 +10,7 @@ import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
@@ -92,7 +93,31 @@ public final class RunCheck {
         } else {
             shortfalls.add("the run ended before its final heal and read");
         }
-        Totals totals = new Totals(
+        Totals totals = totals(comparedBatches, recoveryMs);
+        checkMinimum(totals);
+        List<GroupTotals> groups = run.workload().groups() ? checkGroups() : List.of();
+        Map<String, Long> transactions = run.workload().transactions() ? checkTransactions() : Map.of();
+        List<ClientVerdict> otherClients = run.workload().otherClients() ? checkOtherClients() : List.of();
+        Map<String, Long> racks = Racks.of(run).count() > 0 ? checkRacks() : Map.of();
+        Map<String, Long> quotas = run.settings().containsKey(Throttled.SETTING) ? checkQuotas() : Map.of();
+        Map<String, Long> mirror = MirrorPlan.isSource(run) ? checkMirror() : Map.of();
+        return new RunVerdict(
+                outcome(),
+                shortfalls,
+                totals,
+                gravestFirst(),
+                availability.outages(faults),
+                groups,
+                transactions,
+                otherClients,
+                racks,
+                quotas,
+                tiering,
+                mirror);
+    }
+
+    private Totals totals(long comparedBatches, long recoveryMs) {
+        return new Totals(
                 history.writes().stream()
                         .filter(Write::isAcknowledged)
                         .mapToLong(Write::records)
@@ -105,24 +130,52 @@ public final class RunCheck {
                 samples.leaderChanges(),
                 comparedBatches,
                 recoveryMs);
-        checkMinimum(totals);
-        List<GroupTotals> groups = run.workload().groups() ? checkGroups() : List.of();
-        Map<String, Long> transactions = run.workload().transactions() ? checkTransactions() : Map.of();
-        List<ClientVerdict> otherClients = run.workload().otherClients() ? checkOtherClients() : List.of();
-        Map<String, Long> racks = Racks.of(run).count() > 0 ? checkRacks() : Map.of();
-        Map<String, Long> quotas = run.settings().containsKey(Throttled.SETTING) ? checkQuotas() : Map.of();
-        return new RunVerdict(
-                outcome(),
-                shortfalls,
-                totals,
-                gravestFirst(),
-                availability.outages(faults),
-                groups,
-                transactions,
-                otherClients,
-                racks,
-                quotas,
-                tiering);
+    }
+
+    private Map<String, Long> checkMirror() {
+        if (!Files.exists(folder.mirror().history())) {
+            shortfalls.add("mirror/history.jsonl is missing");
+            return Map.of();
+        }
+        RunCheck second = new RunCheck(folder.mirror());
+        Map<String, Long> counts = second.judgeAsMirrorOf(this);
+        second.findings.forEach(found -> findings.add(new Finding(
+                "mirror-" + found.kind(),
+                "at the mirror, " + found.meaning(),
+                found.illegal(),
+                found.allowed(),
+                found.examples())));
+        second.shortfalls.forEach(shortfall -> shortfalls.add("at the mirror, " + shortfall));
+        return counts;
+    }
+
+    /** The checks of any cluster, but its records are held against the source's history. Answers the counts. */
+    private Map<String, Long> judgeAsMirrorOf(RunCheck source) {
+        findings.addAll(new HistoryCheck(run, history).noted());
+        findings.add(samples.leaders());
+        checkProcesses();
+        if (!source.history.isFinished()
+                || !history.isFinished()
+                || history.healedNanos().isEmpty()) {
+            shortfalls.add("the run ended before its final heal and read");
+            return Map.of();
+        }
+        long healedNanos = history.healedNanos().getAsLong();
+        checkRecording(healedNanos);
+        long inSyncMs = samples.inSyncMs(healedNanos);
+        checkRecovery(healedNanos, inSyncMs, "all in sync: " + Outage.text(inSyncMs));
+        MirrorCheck.Result result = MirrorCheck.check(
+                MirrorEvidence.of(source.history, source.faults, history, faults),
+                run.workload().partitions());
+        findings.addAll(result.findings());
+        shortfalls.addAll(result.shortfalls());
+        Promises.Minimum minimum = run.promises().minimum();
+        require("faults", faults.size(), inRun(minimum.faultsPerMinute()));
+        require("leader changes", samples.leaderChanges(), inRun(minimum.leaderChangesPerMinute()));
+        Map<String, Long> counts = new LinkedHashMap<>(result.counts());
+        counts.put("leader changes", (long) samples.leaderChanges());
+        counts.put("batches compared", checkReplicas(Map.of()));
+        return counts;
     }
 
     private Map<String, Long> checkTier() {
@@ -275,16 +328,22 @@ public final class RunCheck {
         long inSyncMs = samples.inSyncMs(healedNanos);
         long writableMs = availability.nextAckMs(healedNanos);
         long recoveryMs = Collections.max(List.of(inSyncMs, writableMs), Outage.BY_LENGTH);
+        checkRecovery(
+                healedNanos,
+                recoveryMs,
+                "all in sync: " + Outage.text(inSyncMs) + ", all writable: " + Outage.text(writableMs));
+        return recoveryMs;
+    }
+
+    private void checkRecovery(long healedNanos, long recoveryMs, String times) {
         long limitMs = run.promises().recoveryMs();
         if (Outage.BY_LENGTH.compare(recoveryMs, limitMs) > 0) {
-            String text = "all in sync: " + Outage.text(inSyncMs) + ", all writable: " + Outage.text(writableMs)
-                    + ", limit: " + Outage.text(limitMs);
+            String text = times + ", limit: " + Outage.text(limitMs);
             findings.add(Finding.of(
                     "not-recovered",
                     "the cluster did not recover in time after the final heal",
                     List.of(Example.of(healedNanos, text))));
         }
-        return recoveryMs;
     }
 
     private void checkMinimum(Totals totals) {

@@ -20,6 +20,7 @@ import java.util.Objects;
  * @param racks where consumers got their bytes; none in a run without racks
  * @param quotas how long clients were throttled; none in a run without quotas
  * @param tiering how much the tier was used; none in a run without it
+ * @param mirror what was copied, and under which faults; none in a run without a mirror
  */
 public record RunVerdict(
         Outcome outcome,
@@ -32,7 +33,8 @@ public record RunVerdict(
         List<ClientVerdict> otherClients,
         Map<String, Long> racks,
         Map<String, Long> quotas,
-        Map<String, Long> tiering) {
+        Map<String, Long> tiering,
+        Map<String, Long> mirror) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
@@ -45,6 +47,7 @@ public record RunVerdict(
         racks = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(racks, Map.of())));
         quotas = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(quotas, Map.of())));
         tiering = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(tiering, Map.of())));
+        mirror = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(mirror, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -106,6 +109,9 @@ public record RunVerdict(
         }
         if (!tiering.isEmpty()) {
             lines.add("  " + new GroupTotals("tiering", tiering).summary());
+        }
+        if (!mirror.isEmpty()) {
+            lines.add("  " + new GroupTotals("mirror", mirror).summary());
         }
         otherClients.forEach(client -> lines.add("  " + client.summary()));
         for (Finding finding : findings) {

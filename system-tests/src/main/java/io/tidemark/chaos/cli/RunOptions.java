@@ -91,6 +91,11 @@ final class RunOptions {
             description = "Tier the topics to S3Proxy, add its faults, and read from the beginning.")
     private boolean tiering;
 
+    @Option(
+            names = "--mirror",
+            description = "Mirror the topics to a second cluster, strike both and the link, and promote.")
+    private boolean mirror;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -113,23 +118,32 @@ final class RunOptions {
         require(!otherClients || scenario.isMix(), "--other-clients needs a random mix, not " + scenario);
         require(!quotas || scenario.isMix(), "--quotas needs a random mix, not " + scenario);
         require(!tiering || scenario.isMix(), "--tiering needs a random mix, not " + scenario);
+        require(!mirror || scenario == Scenario.RANDOM, "--mirror needs --random, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
         ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks)
                 .withDefaults(tiering ? TierPlan.BROKER_CONFIGS : Map.of());
         Schedule schedule = scenario.schedule(
-                        seed, duration == null ? DEFAULT_DURATION : parse(duration), chosenNemeses(), rate, cluster)
+                        seed,
+                        duration == null ? DEFAULT_DURATION : parse(duration),
+                        mirror ? scenario.nemeses() : chosenNemeses(),
+                        rate,
+                        cluster)
                 .withClient(client);
         schedule = transactions ? schedule.withTransactions() : schedule;
         schedule = otherClients ? schedule.withOtherClients() : schedule;
         schedule = quotas ? schedule.withQuotas() : schedule;
         schedule = tiering && nemeses.isEmpty() ? schedule.withStoreFaults() : schedule;
+        schedule = mirror ? schedule.withMirror(chosenNemeses()) : schedule;
         return groups ? schedule.withGroups() : schedule;
     }
 
     private List<Nemesis> chosenNemeses() {
         if (!nemeses.isEmpty()) {
             return nemeses.stream().distinct().toList();
+        }
+        if (mirror) {
+            return Nemesis.withMirror();
         }
         return otherClients && scenario == Scenario.RANDOM ? Nemesis.withOneWrongClock() : scenario.nemeses();
     }

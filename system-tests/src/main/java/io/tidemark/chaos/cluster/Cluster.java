@@ -50,8 +50,7 @@ public final class Cluster implements AutoCloseable {
     public Cluster(Path home, ClusterPlan plan, Testbed testbed, Recording recording) {
         this.plan = plan;
         this.testbed = testbed;
-        this.deployment =
-                new Deployment(home, plan, testbed, recording.info().workload().usesKafka());
+        this.deployment = new Deployment(home, plan, testbed, recording.info());
         for (Host host : plan.processes()) {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }

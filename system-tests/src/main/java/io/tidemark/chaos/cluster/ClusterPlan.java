@@ -36,7 +36,7 @@ public record ClusterPlan(
 
     private static final Pattern OWN_SETTING =
             Pattern.compile("broker.id|log.dirs|.*listeners|security.protocol|zookeeper.connect|peer.endpoints.override"
-                    + "|remote.store.url|remote.s3..*");
+                    + "|remote.store.url|remote.s3..*|mirror.sources.dir");
 
     /** Anything else could become, or swallow, another line of a properties file. */
     private static final Pattern ONE_SETTING = Pattern.compile("[\\w.-]+=[^\\\\\\r\\n]*");
@@ -101,6 +101,9 @@ public record ClusterPlan(
         }
         if (role == Host.Role.STORE) {
             return hasStore() ? List.of(Host.STORE) : List.of();
+        }
+        if (role == Host.Role.MIRROR) {
+            return List.of();
         }
         int count = role == Host.Role.BROKER ? brokers : zookeepers;
         return IntStream.rangeClosed(1, count)

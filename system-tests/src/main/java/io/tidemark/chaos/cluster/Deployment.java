@@ -4,7 +4,9 @@ import io.tidemark.chaos.broker.ChaosBroker;
 import io.tidemark.chaos.machine.HarnessClasses;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.Racks;
+import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.network.Network;
 import io.tidemark.model.Endpoint;
 import java.io.File;
@@ -30,17 +32,19 @@ final class Deployment {
     private final Path home;
     private final ClusterPlan plan;
     private final Testbed testbed;
+    private final RunInfo run;
     private final Map<Host, Listeners> listeners = new HashMap<>();
     private final Map<Host, InetSocketAddress> kafkaListeners = new HashMap<>();
 
     /** @param auxiliary HTTP of a broker, leader election of a ZooKeeper server */
     record Listeners(InetSocketAddress client, InetSocketAddress peer, InetSocketAddress auxiliary) {}
 
-    /** @param kafka whether the brokers get a Kafka listener */
-    Deployment(Path home, ClusterPlan plan, Testbed testbed, boolean kafka) {
+    Deployment(Path home, ClusterPlan plan, Testbed testbed, RunInfo run) {
         this.home = home;
         this.plan = plan;
         this.testbed = testbed;
+        this.run = run;
+        boolean kafka = run.workload().usesKafka() || MirrorPlan.isSource(run);
         Network network = testbed.network();
         for (Host host : plan.processes()) {
             listeners.put(
@@ -58,11 +62,14 @@ final class Deployment {
     }
 
     Endpoint advertised(Host broker, ClientKind client) {
+        if (client == ClientKind.NATIVE) {
+            return route(Host.CLIENTS, listeners(broker).client());
+        }
+        // A listener advertises one address, so at a source it belongs to the link, whose faults then spare the
+        // workload.
         return route(
-                Host.CLIENTS,
-                client == ClientKind.KAFKA
-                        ? Objects.requireNonNull(kafkaListeners.get(broker))
-                        : listeners(broker).client());
+                MirrorPlan.isSource(run) ? Host.MIRROR : Host.CLIENTS,
+                Objects.requireNonNull(kafkaListeners.get(broker)));
     }
 
     static Endpoint endpoint(InetSocketAddress address) {
@@ -169,6 +176,9 @@ final class Deployment {
         if (plan.hasStore()) {
             settings.putAll(testbed.store()
                     .brokerSettings(route(host, listeners(Host.STORE).client())));
+        }
+        if (MirrorPlan.isMirror(run)) {
+            settings.put("mirror.sources.dir", testbed.folder().sources().toString());
         }
         settings.put("security.protocol", "plaintext");
         settings.put("peer.listeners", "peer://" + endpoint(own.peer()));

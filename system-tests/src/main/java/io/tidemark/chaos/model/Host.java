@@ -15,12 +15,16 @@ public record Host(Role role, int id) {
     /** The object store of a run with tiered storage. */
     public static final Host STORE = new Host(Role.STORE, 1);
 
+    /** The brokers of the second cluster in a run with a mirror, as the network of the source sees them. */
+    public static final Host MIRROR = new Host(Role.MIRROR, 1);
+
     /** What runs on a host. */
     public enum Role {
         BROKER,
         ZOOKEEPER,
         CLIENT,
-        STORE
+        STORE,
+        MIRROR
     }
 
     /** The name in schedules, file names and reports, such as {@code broker-2}. */

@@ -132,6 +132,16 @@ public record RunFolder(Path root) {
         return data(Host.STORE).resolve(TierPlan.BUCKET);
     }
 
+    /** The folder of the second cluster in a run with a mirror. */
+    public RunFolder mirror() {
+        return new RunFolder(root.resolve("mirror"));
+    }
+
+    /** The {@code mirror.sources.dir} of that cluster's brokers, in its own folder. */
+    public Path sources() {
+        return root.resolve("sources");
+    }
+
     /** The {@link Throttled} of a run with quotas. */
     public Path throttled() {
         return root.resolve("throttled.json");

@@ -22,6 +22,10 @@ final class LinkFaults {
         return cut(strike, between(strike.hosts(), others), "cut off from " + others);
     }
 
+    static Optional<ActiveFault> isolateFromMirror(Strike strike) {
+        return cut(strike, between(strike.hosts(), List.of(Host.MIRROR)), "cut off from the mirror");
+    }
+
     static Optional<ActiveFault> oneWay(Strike strike) {
         List<Host> others = others(strike, Host.Role.BROKER);
         return cut(strike, directed(strike.hosts(), others).toList(), "nothing reaches " + others);
@@ -62,21 +66,40 @@ final class LinkFaults {
     }
 
     static Optional<ActiveFault> slow(Strike strike) {
+        return slow(strike, others(strike, Host.Role.values()));
+    }
+
+    static Optional<ActiveFault> slowToMirror(Strike strike) {
+        return slow(strike, List.of(Host.MIRROR));
+    }
+
+    private static Optional<ActiveFault> slow(Strike strike, List<Host> others) {
         Duration delay = Duration.ofMillis(strike.random().nextInt(20, 300));
         long kibPerSecond = strike.random().nextInt(64, 1024);
         return degrade(
-                strike, "delay " + delay.toMillis() + " ms, " + kibPerSecond + " KiB/s", delay, 0, kibPerSecond * 1024);
+                strike,
+                others,
+                "delay " + delay.toMillis() + " ms, " + kibPerSecond + " KiB/s",
+                delay,
+                0,
+                kibPerSecond * 1024);
     }
 
     static Optional<ActiveFault> lossy(Strike strike) {
         int percent = strike.random().nextInt(2, 25);
-        return degrade(strike, percent + " % of packets lost", Duration.ZERO, percent / 100.0, 0);
+        return degrade(
+                strike,
+                others(strike, Host.Role.values()),
+                percent + " % of packets lost",
+                Duration.ZERO,
+                percent / 100.0,
+                0);
     }
 
     private static Optional<ActiveFault> degrade(
-            Strike strike, String detail, Duration delay, double loss, long bytesPerSecond) {
+            Strike strike, List<Host> others, String detail, Duration delay, double loss, long bytesPerSecond) {
         Network network = strike.cluster().testbed().network();
-        List<Link> links = between(strike.hosts(), others(strike, Host.Role.values()));
+        List<Link> links = between(strike.hosts(), others);
         links.forEach(link -> network.degrade(link.from(), link.to(), delay, delay.dividedBy(2), loss, bytesPerSecond));
         return broken(network, links, detail);
     }

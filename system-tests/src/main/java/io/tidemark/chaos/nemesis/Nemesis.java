@@ -1,5 +1,6 @@
 package io.tidemark.chaos.nemesis;
 
+import java.util.Random;
 import io.tidemark.chaos.disk.DiskFault;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
@@ -62,7 +63,10 @@ public enum Nemesis {
     STORE_SLOW(Family.STORE, "slow links to the object store; needs --tiering"),
     STORE_ERRORS(
             Family.STORE, "the object store is failing, busy, full, or refuses credentials or bucket; needs --tiering"),
-    STORE_PARTITION(Family.PROCESS, "brokers are cut off from the object store only; needs --tiering");
+    STORE_PARTITION(Family.PROCESS, "brokers are cut off from the object store only; needs --tiering"),
+    MIRROR_PARTITION(Family.PROCESS, "brokers of the source are cut off from the mirror only; needs --mirror"),
+    MIRROR_SLOW(Family.PROCESS, "slow links between brokers of the source and the mirror; needs --mirror"),
+    MIRROR_PAUSE(Family.OPERATION, "the link is paused, and resumed when it is healed; needs --mirror");
 
     /** Nemeses that are aimed and mixed alike, in the order in which they strike within a random round. */
     public enum Family {
@@ -88,11 +92,12 @@ public enum Nemesis {
         this.description = description;
     }
 
-    /** All but those that are a special case of another, for scripts, and those that need libfaketime or a store. */
+    /** All but those that are a special case of another, for scripts, and those that need libfaketime, a store or a mirror. */
     public static List<Nemesis> general() {
         Set<Nemesis> special = EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL);
         return Stream.of(values())
-                .filter(each -> !special.contains(each) && !each.needsFakeTime() && !each.needsStore())
+                .filter(each ->
+                        !special.contains(each) && !each.needsFakeTime() && !each.needsStore() && !each.needsMirror())
                 .toList();
     }
 
@@ -104,6 +109,29 @@ public enum Nemesis {
         return Stream.concat(
                         general().stream().filter(each -> each != CLOCK_JUMP), Stream.of(CLOCK_AT_START, CLOCK_STEP))
                 .toList();
+    }
+
+    /** Those of a run with a mirror. None loses a committed record or restores ZooKeeper, after which a mirror rightly stops. */
+    public static List<Nemesis> withMirror() {
+        return List.of(
+                KILL,
+                PAUSE,
+                RESTART,
+                PARTITION,
+                PARTITION_PEERS,
+                SESSION_LOSS,
+                WIPE,
+                POWER_LOSS,
+                LEADER_TRANSFER,
+                ELECTION,
+                MIRROR_PARTITION,
+                MIRROR_SLOW,
+                MIRROR_PAUSE);
+    }
+
+    /** Whether it is a fault of the link to a mirror. */
+    public boolean needsMirror() {
+        return this == MIRROR_PARTITION || this == MIRROR_SLOW || this == MIRROR_PAUSE;
     }
 
     /** Whether the brokers must run under libfaketime for it. */
@@ -147,6 +175,7 @@ public enum Nemesis {
 
     /** Puts the fault into effect; empty if it found nothing to strike. */
     public Optional<ActiveFault> strike(Strike strike) {
+        Random random = strike.random();
         return switch (this) {
             case KILL, ZOOKEEPER_KILL, STORE_KILL -> HostFaults.kill(strike);
             case PAUSE, ZOOKEEPER_PAUSE, STORE_PAUSE -> HostFaults.pause(strike);
@@ -170,16 +199,16 @@ public enum Nemesis {
             case DISK_SLOW -> HostFaults.failDisk(strike, DiskFault.SLOW);
             case DISK_LOW -> HostFaults.lowerFreeSpace(strike);
             case BIT_FLIP ->
-                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.flipBit(host, strike.random()));
+                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.flipBit(host, random));
             case TRUNCATE ->
-                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.truncate(host, strike.random()));
+                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.truncate(host, random));
             case SEGMENT_FLIP ->
-                HostFaults.damage(strike, (disks, host) -> disks.flipSegmentBit(host, strike.random()));
+                HostFaults.damage(strike, (disks, host) -> disks.flipSegmentBit(host, random));
             case SEGMENT_CUT ->
-                HostFaults.damage(strike, (disks, host) -> disks.truncateSegment(host, strike.random()));
+                HostFaults.damage(strike, (disks, host) -> disks.truncateSegment(host, random));
             case SEALED_FLIP ->
                 HostFaults.damage(
-                        strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), strike.random()));
+                        strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), random));
             case SEALED_CUT -> HostFaults.damage(strike, (disks, host) -> disks.cutSealed(host, strike.partition()));
             case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
             case WIPE -> HostFaults.wipe(strike);
@@ -194,6 +223,9 @@ public enum Nemesis {
             case CONFIG_CHANGE -> Operations.changeConfig(strike);
             case STORE_ERRORS -> StoreFaults.refuse(strike);
             case STORE_PARTITION -> LinkFaults.isolate(strike, Host.Role.STORE);
+            case MIRROR_PARTITION -> LinkFaults.isolateFromMirror(strike);
+            case MIRROR_SLOW -> LinkFaults.slowToMirror(strike);
+            case MIRROR_PAUSE -> Operations.pauseLink(strike);
         };
     }
 

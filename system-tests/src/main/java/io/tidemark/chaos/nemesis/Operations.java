@@ -3,6 +3,7 @@ package io.tidemark.chaos.nemesis;
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.client.Tidemark;
@@ -18,6 +19,7 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.mirror.MirrorChange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -114,6 +117,16 @@ final class Operations {
                 // Set again first: to unset a key that is not there is refused, and either call may have gone
                 // unanswered.
                 () -> alter(strike, Map.ofEntries(change), List.of()) && alter(strike, topic.configs(), added));
+    }
+
+    static Optional<ActiveFault> pauseLink(Strike strike) {
+        return undoneBy(strike, "pause the link", setPaused(strike, true), () -> setPaused(strike, false));
+    }
+
+    private static boolean setPaused(Strike strike, boolean paused) {
+        MirrorChange change = new MirrorChange.AlterLink(
+                MirrorPlan.LINK, Optional.empty(), OptionalLong.empty(), Optional.of(paused));
+        return strike.cluster().operate(admin -> admin.alterMirror(change)).isPresent();
     }
 
     static Optional<ActiveFault> reassign(Strike strike) {

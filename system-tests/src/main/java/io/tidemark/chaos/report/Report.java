@@ -66,15 +66,22 @@ public final class Report {
         page.append("</header>\n");
         overview();
         clients();
-        add("h2", "Timeline");
-        page.append("<div class=wide>")
-                .append(Timeline.draw(run.workload(), TimedHistory.read(folder), faults, folder.samples(), verdict))
-                .append("</div>");
+        timeline("Timeline", folder);
+        if (!verdict.mirror().isEmpty()) {
+            timeline("Timeline of the mirror", folder.mirror());
+        }
         anomalies();
         unavailability();
         faultList();
         settings();
         return page.append("</html>\n").toString();
+    }
+
+    private void timeline(String title, RunFolder of) {
+        add("h2", title);
+        page.append("<div class=wide>")
+                .append(Timeline.draw(run.workload(), TimedHistory.read(of), of.faults(), of.samples(), verdict))
+                .append("</div>");
     }
 
     private void conclusion() {
@@ -138,6 +145,9 @@ public final class Report {
         }
         if (!verdict.tiering().isEmpty()) {
             counts("Tiered storage", verdict.tiering());
+        }
+        if (!verdict.mirror().isEmpty()) {
+            counts("Mirror", verdict.mirror());
         }
         if (!verdict.otherClients().isEmpty()) {
             otherClients();

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One run, from an empty folder to all that the checks read. However it ends, it leaves no process behind. */
 public final class ChaosRun {
@@ -34,12 +35,19 @@ public final class ChaosRun {
 
     private final Schedule schedule;
     private final Cluster cluster;
+    private final @Nullable MirrorSide mirror;
     private final Recording recording;
     private final Consumer<String> progress;
 
-    private ChaosRun(Schedule schedule, Cluster cluster, Recording recording, Consumer<String> progress) {
+    private ChaosRun(
+            Schedule schedule,
+            Cluster cluster,
+            @Nullable MirrorSide mirror,
+            Recording recording,
+            Consumer<String> progress) {
         this.schedule = schedule;
         this.cluster = cluster;
+        this.mirror = mirror;
         this.recording = recording;
         this.progress = progress;
     }
@@ -76,14 +84,19 @@ public final class ChaosRun {
         try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
                 Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
                 Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording);
-                TierOperator tier = new TierOperator(home, cluster, recording)) {
+                TierOperator tier = new TierOperator(home, cluster, recording);
+                MirrorSide mirror =
+                        schedule.mirrorRounds() == null ? null : MirrorSide.open(home, schedule, folder.mirror())) {
             RunFolder.write(folder.schedule(), schedule);
-            ChaosRun run = new ChaosRun(schedule, cluster, recording, progress);
+            ChaosRun run = new ChaosRun(schedule, cluster, mirror, recording, progress);
             run.setUp(tier);
             run.torture(installed);
             if (schedule.cluster().hasStore()) {
                 run.say("waiting for uploads and sweeps, and verifying the tier");
                 tier.finish();
+            }
+            if (mirror != null) {
+                mirror.finish(run::sayOfMirror);
             }
             run.say("stopping the brokers");
             cluster.brokers().forEach(broker -> cluster.server(broker).stop());
@@ -111,11 +124,15 @@ public final class ChaosRun {
                 OtherClients.createTopics(admin);
             }
         }
+        if (mirror != null) {
+            sayOfMirror("starting the cluster, and creating the link");
+            mirror.start(cluster.bootstrap(ClientKind.KAFKA));
+        }
     }
 
     private void torture(Installations installed) {
         say("starting the workload");
-        try (Observer observer = Observer.start(recording, schedule.cluster().brokers(), this::observed);
+        try (Observer observer = observe(cluster, recording);
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
                 GroupWorkload groups =
@@ -136,7 +153,7 @@ public final class ChaosRun {
                 quotas.start();
             }
             trims.start();
-            new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
+            play(workload, observer);
             groups.calmDown();
             recording.healed();
             say("all faults are healed; waiting for the replicas");
@@ -152,6 +169,16 @@ public final class ChaosRun {
             trims.drain();
             workload.drain(() -> drain(observer, groups, transactions, others));
             observer.awaitLevel();
+        }
+    }
+
+    private void play(Workload workload, Observer observer) {
+        Runnable own = () ->
+                new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule, schedule.rounds());
+        if (mirror == null) {
+            own.run();
+        } else {
+            mirror.playBeside(own, workload, this::sayOfMirror);
         }
     }
 
@@ -180,11 +207,19 @@ public final class ChaosRun {
         }
     }
 
-    private Optional<Observer.Target> observed(int brokerId) {
+    static Observer observe(Cluster cluster, Recording recording) {
+        return Observer.start(recording, cluster.plan().brokers(), id -> observed(cluster, id));
+    }
+
+    private static Optional<Observer.Target> observed(Cluster cluster, int brokerId) {
         Host broker = new Host(Host.Role.BROKER, brokerId);
         return cluster.server(broker)
                 .pid()
                 .map(pid -> new Observer.Target(pid, cluster.client(broker), cluster.http(broker)));
+    }
+
+    private void sayOfMirror(String line) {
+        say("mirror: " + line);
     }
 
     private void say(String line) {

@@ -49,9 +49,9 @@ final class SchedulePlayer {
     }
 
     /** Returns with every fault healed. A cluster that does not recover between two rounds fails the run, and ends it. */
-    void play(Schedule schedule) {
+    void play(Schedule schedule, List<Round> rounds) {
         long startNanos = recording.nowNanos();
-        for (Round round : schedule.rounds()) {
+        for (Round round : rounds) {
             if (!recovers(cluster::isUp)) {
                 return;
             }

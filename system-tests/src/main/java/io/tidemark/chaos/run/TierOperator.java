@@ -2,7 +2,6 @@ package io.tidemark.chaos.run;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.cluster.Server;
 import io.tidemark.chaos.model.Host;
@@ -13,9 +12,6 @@ import io.tidemark.chaos.model.TierEvent.TierType;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.client.net.ClientThread;
 import io.tidemark.model.TopicPartition;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,14 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the {@code tidemark tier} commands of a run, and records what the brokers have evicted. */
 final class TierOperator implements AutoCloseable {
     private static final Duration LOOK_PERIOD = Duration.ofSeconds(1);
 
-    private final Path home;
+    private final Tool tool;
     private final Cluster cluster;
     private final Recording recording;
     private final List<TopicPartition> partitions;
@@ -41,7 +36,7 @@ final class TierOperator implements AutoCloseable {
     private final Map<TopicPartition, Long> evicted = new HashMap<>();
 
     TierOperator(Path home, Cluster cluster, Recording recording) {
-        this.home = home;
+        this.tool = new Tool(home, cluster);
         this.cluster = cluster;
         this.recording = recording;
         this.partitions = TierPlan.partitions(recording.info());
@@ -51,7 +46,7 @@ final class TierOperator implements AutoCloseable {
     void start() {
         if (!within(() ->
                 tier("init").filter(done -> done.get("ready").getAsBoolean()).isPresent())) {
-            throw new IllegalStateException("tier init failed: see " + output("init", "err"));
+            throw new IllegalStateException("tier init failed: see " + tool.output("tier", "init", "err"));
         }
         var unused = loop.scheduleEvery(LOOK_PERIOD, () -> partitions.forEach(this::recordEviction));
     }
@@ -63,7 +58,7 @@ final class TierOperator implements AutoCloseable {
     void finish() {
         if (!within(() -> tier("status").filter(this::hasCaughtUp).isPresent())) {
             recording.expectationFailed(
-                    "uploads did not catch up after the final heal: see " + output("status", "json"));
+                    "uploads did not catch up after the final heal: see " + tool.output("tier", "status", "json"));
         }
         Server store = cluster.server(Host.STORE);
         if (within(this::verifies) && within(() -> pausesTidy(store))) {
@@ -129,34 +124,7 @@ final class TierOperator implements AutoCloseable {
 
     /** Empty if the command printed no result. */
     private Optional<JsonObject> tier(String command) {
-        String bootstrap = cluster.brokers().stream()
-                .map(broker -> cluster.client(broker).toString())
-                .collect(Collectors.joining(","));
-        ProcessBuilder process = new ProcessBuilder(
-                        home.resolve("bin/tidemark").toString(),
-                        "tier",
-                        command,
-                        "-o",
-                        "json",
-                        "--bootstrap",
-                        bootstrap)
-                .redirectOutput(output(command, "json").toFile())
-                .redirectError(output(command, "err").toFile());
-        process.environment().put("TIDEMARK_PROFILE", "none");
-        try {
-            Process started = process.start();
-            cluster.testbed().journal().adopt(started);
-            started.onExit().join();
-            return Optional.of(JsonParser.parseString(Files.readString(output(command, "json"))))
-                    .filter(JsonElement::isJsonObject)
-                    .map(JsonElement::getAsJsonObject);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot run tier " + command, e);
-        }
-    }
-
-    private Path output(String command, String suffix) {
-        return recording.folder().logs().resolve("tier-" + command + "." + suffix);
+        return tool.run("tier", command).result();
     }
 
     private void record(TierType type, String detail) {

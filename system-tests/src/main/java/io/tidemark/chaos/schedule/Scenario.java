@@ -98,7 +98,8 @@ public enum Scenario {
                 false,
                 false,
                 false,
-                false);
+                false,
+                null);
     }
 
     WorkloadPlan workload(WorkloadPlan standard) {

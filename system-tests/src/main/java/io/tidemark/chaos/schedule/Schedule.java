@@ -3,18 +3,21 @@ package io.tidemark.chaos.schedule;
 import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupPlan;
+import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.Throttled;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.nemesis.Nemesis;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that is needed to make a run again: {@code schedule.json}.
@@ -26,6 +29,7 @@ import java.util.stream.Stream;
  * @param transactions whether transactional clients run too
  * @param otherClients whether the clients of other libraries run too
  * @param quotas whether byte quotas are set and changed meanwhile
+ * @param mirrorRounds those of a second cluster that mirrors the first, played at the same time; null without one
  */
 public record Schedule(
         Scenario scenario,
@@ -38,7 +42,8 @@ public record Schedule(
         boolean groups,
         boolean transactions,
         boolean otherClients,
-        boolean quotas) {
+        boolean quotas,
+        @Nullable List<Round> mirrorRounds) {
     /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
         Objects.requireNonNull(scenario, "unknown scenario");
@@ -49,6 +54,19 @@ public record Schedule(
         }
         if (!cluster.hasStore() && nemeses(rounds).anyMatch(Nemesis::needsStore)) {
             throw new IllegalArgumentException("faults of the store need --tiering");
+        }
+        if (mirrorRounds == null && nemeses(rounds).anyMatch(Nemesis::needsMirror)) {
+            throw new IllegalArgumentException("faults of a link need --mirror");
+        }
+        if (mirrorRounds != null) {
+            if (client == ClientKind.KAFKA || groups || transactions || otherClients || quotas || cluster.hasStore()) {
+                throw new IllegalArgumentException(
+                        "--mirror excludes --client kafka, --groups, --transactions, --other-clients, --quotas and --tiering");
+            }
+            if (cluster.network() != ClusterPlan.NetworkKind.PROXY) {
+                throw new IllegalArgumentException("--mirror needs --network proxy");
+            }
+            mirrorRounds = List.copyOf(mirrorRounds);
         }
         rounds = List.copyOf(rounds);
         client = Objects.requireNonNullElse(client, ClientKind.NATIVE);
@@ -67,7 +85,8 @@ public record Schedule(
                 groups,
                 transactions,
                 otherClients,
-                quotas);
+                quotas,
+                mirrorRounds);
     }
 
     /** The same with consumer groups, and with some faults aimed at their coordinators. */
@@ -83,7 +102,8 @@ public record Schedule(
                 true,
                 transactions,
                 otherClients,
-                quotas);
+                quotas,
+                mirrorRounds);
     }
 
     /** The same with transactional clients. */
@@ -100,7 +120,8 @@ public record Schedule(
                 groups,
                 true,
                 otherClients,
-                quotas);
+                quotas,
+                mirrorRounds);
     }
 
     /** The same with the clients of other libraries. */
@@ -118,7 +139,8 @@ public record Schedule(
                 groups,
                 transactions,
                 true,
-                quotas);
+                quotas,
+                mirrorRounds);
     }
 
     /** The same with quotas. */
@@ -134,7 +156,8 @@ public record Schedule(
                 groups,
                 transactions,
                 otherClients,
-                true);
+                true,
+                mirrorRounds);
     }
 
     /** The same with faults of the store beside the others. */
@@ -150,7 +173,38 @@ public record Schedule(
                 groups,
                 transactions,
                 otherClients,
-                quotas);
+                quotas,
+                mirrorRounds);
+    }
+
+    /**
+     * The same with a mirror, and with a mix of these nemeses at each cluster in place of its rounds. The source's network carries the
+     * link, and the mirror's operator pauses it.
+     */
+    public Schedule withMirror(List<Nemesis> nemeses) {
+        if (!Nemesis.withMirror().containsAll(nemeses) || nemeses.stream().allMatch(Nemesis::needsMirror)) {
+            throw new IllegalArgumentException(
+                    "--mirror needs a nemesis of the clusters, and takes only " + Nemesis.withMirror());
+        }
+        List<Nemesis> atSource =
+                nemeses.stream().filter(each -> each != Nemesis.MIRROR_PAUSE).toList();
+        List<Nemesis> atMirror = nemeses.stream()
+                .filter(each -> each == Nemesis.MIRROR_PAUSE || !each.needsMirror())
+                .toList();
+        Duration duration = Duration.ofMillis(durationMs);
+        return new Schedule(
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster,
+                RandomMix.draw(atSource, seed, duration),
+                client,
+                groups,
+                transactions,
+                otherClients,
+                quotas,
+                RandomMix.draw(atMirror, ~seed, duration));
     }
 
     /** Whether the brokers must run under libfaketime for one of its faults. */
@@ -172,6 +226,9 @@ public record Schedule(
         }
         if (quotas) {
             settings.put(Throttled.SETTING, "on");
+        }
+        if (mirrorRounds != null) {
+            settings.putAll(MirrorPlan.SOURCE_SETTINGS);
         }
         settings.put("network", cluster.network().name().toLowerCase(Locale.ROOT));
         settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));

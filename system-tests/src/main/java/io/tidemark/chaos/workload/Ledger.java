@@ -14,10 +14,12 @@ final class Ledger {
     private final List<TopicPartition> partitions;
     private final long[] ends;
     private int threads;
-    private long lastValue = Payloads.ALTERED;
+    private long lastValue;
     private long acknowledged;
 
-    Ledger(HistoryRecorder history, List<TopicPartition> partitions) {
+    /** @param lastValue the records get the values above it */
+    Ledger(HistoryRecorder history, List<TopicPartition> partitions, long lastValue) {
+        this.lastValue = lastValue;
         this.history = history;
         this.partitions = partitions;
         this.ends = new long[partitions.size()];

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Racks;
@@ -64,8 +65,10 @@ public final class Workload implements AutoCloseable {
         this.bootstrap = List.copyOf(bootstrap);
         this.client = recording.info().workload().client();
         this.random = random;
-        this.ledger =
-                new Ledger(recording.history(), recording.info().workload().partitions());
+        this.ledger = new Ledger(
+                recording.history(),
+                recording.info().workload().partitions(),
+                MirrorPlan.isMirror(recording.info()) ? MirrorPlan.OWN_VALUES_ABOVE : Payloads.ALTERED);
     }
 
     /**
@@ -114,6 +117,18 @@ public final class Workload implements AutoCloseable {
         Workload workload = new Workload(recording, bootstrap, random);
         workload.onLoop(workload::open);
         return workload;
+    }
+
+    /** Starts only one consumer that follows all partitions: for mirrors, which take no write. */
+    public static Workload startReading(Recording recording, List<Endpoint> bootstrap, Randomness random) {
+        Workload workload = new Workload(recording, bootstrap, random);
+        workload.onLoop(() -> workload.follow(Consumers.CORRECT));
+        return workload;
+    }
+
+    /** Adds the plan's producers to a workload that only reads. */
+    public void startWriting() {
+        onLoop(this::openProducers);
     }
 
     /** The number of records acknowledged with acks=all so far. */
@@ -182,7 +197,7 @@ public final class Workload implements AutoCloseable {
                 List.of(planned, Duration.ofMillis(run.durationMs()).dividedBy(MAX_RECORDS)));
     }
 
-    private void open() {
+    private void openProducers() {
         WorkloadPlan plan = recording.info().workload();
         for (ProducerKind kind : plan.producers()) {
             RecordingProducer producer = new RecordingProducer(
@@ -194,12 +209,19 @@ public final class Workload implements AutoCloseable {
             producers.add(producer);
             every(producer.meanRecords() * plan.brokers() * plan.producers().size(), producer::send);
         }
-        for (Consumers behaviour : List.of(plan.consumers(), Consumers.CORRECT)) {
-            RecordingConsumer consumer = newConsumer(behaviour);
-            consumer.begin(Action.Start.BEGINNING);
-            following.add(consumer);
-            every(RECORDS_PER_POLL, () -> consumer.poll(Duration.ZERO));
-        }
+    }
+
+    private void follow(Consumers behaviour) {
+        RecordingConsumer consumer = newConsumer(behaviour);
+        consumer.begin(Action.Start.BEGINNING);
+        following.add(consumer);
+        every(RECORDS_PER_POLL, () -> consumer.poll(Duration.ZERO));
+    }
+
+    private void open() {
+        openProducers();
+        follow(recording.info().workload().consumers());
+        follow(Consumers.CORRECT);
         RecordingConsumer rereader = newConsumer(Consumers.CORRECT);
         every(RECORDS_PER_REREAD, () -> reread(rereader));
         if (client == ClientKind.KAFKA) {

@@ -82,6 +82,7 @@ final class AvailabilityTest {
                 List.of(),
                 Map.of(),
                 Map.of(),
+                Map.of(),
                 Map.of());
     }
 }

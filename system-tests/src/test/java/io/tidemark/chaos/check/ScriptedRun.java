@@ -95,6 +95,12 @@ public final class ScriptedRun {
         }
     }
 
+    /** A record of another cluster arrives at the end of the first partition. Later sends have higher values. */
+    void copy(long value) {
+        log.add(value);
+        lastValue = value;
+    }
+
     public void loseLastRecord() {
         log.remove(log.size() - 1);
     }

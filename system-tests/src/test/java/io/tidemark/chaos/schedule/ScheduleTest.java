@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.TierPlan;
@@ -200,6 +201,29 @@ final class ScheduleTest {
             assertThat(added).as("seed %d", seed).hasSizeGreaterThan(10).allMatch(Nemesis::needsStore);
             assertThat(Set.copyOf(added)).hasSize(5);
         }
+    }
+
+    @Test
+    void shouldGiveEachClusterOfALinkItsOwnMixAndKeepBothInItsFile() {
+        Schedule plain = tenMinutes(Scenario.RANDOM, 1);
+        Schedule linked = plain.withMirror(Nemesis.withMirror());
+
+        assertThat(RunFolder.JSON.fromJson(RunFolder.JSON.toJson(linked), Schedule.class))
+                .isEqualTo(plain.withMirror(Nemesis.withMirror()));
+        assertThat(linked.rounds())
+                .flatMap(Round::faults)
+                .map(Fault::nemesis)
+                .contains(Nemesis.KILL, Nemesis.MIRROR_PARTITION, Nemesis.MIRROR_SLOW)
+                .doesNotContain(Nemesis.MIRROR_PAUSE, Nemesis.ZOOKEEPER_RESTORE);
+        assertThat(linked.mirrorRounds())
+                .flatMap(Round::faults)
+                .map(Fault::nemesis)
+                .contains(Nemesis.KILL, Nemesis.MIRROR_PAUSE)
+                .doesNotContain(Nemesis.MIRROR_PARTITION, Nemesis.MIRROR_SLOW, Nemesis.ZOOKEEPER_RESTORE);
+        assertThat(MirrorPlan.isSource(linked.info())).isTrue();
+        assertThat(MirrorPlan.isSource(plain.info())).isFalse();
+        assertThat(Nemesis.values())
+                .allMatch(each -> each.needsMirror() == each.toString().startsWith(MirrorPlan.NEMESIS_PREFIX));
     }
 
     private static Stream<Round> mixedRounds() {
