@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,6 +44,7 @@ public final class Cluster implements AutoCloseable {
     private final Deployment deployment;
     private final Map<Host, Server> servers = new HashMap<>();
     private final Map<Host, Admin> admins = new HashMap<>();
+    private final Map<Host, CompletableFuture<Metadata>> redials = new ConcurrentHashMap<>();
     private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> watching;
 
@@ -207,12 +209,23 @@ public final class Cluster implements AutoCloseable {
     private List<Metadata> views() {
         List<CompletableFuture<Metadata>> asked = brokers().stream()
                 .filter(broker -> server(broker).pid().isPresent())
-                .map(broker -> Objects.requireNonNull(admins.get(broker)).describeClusterAt(client(broker)))
+                .map(this::askForView)
                 .toList();
         return asked.stream()
                 .flatMap(call -> answer(call).stream())
                 .filter(view -> view.brokers().containsKey(view.answeredBy()))
                 .toList();
+    }
+
+    /** A broker that starts slowly leaves its connection in a backoff of up to two minutes, which only a call with retries ends. */
+    private CompletableFuture<Metadata> askForView(Host broker) {
+        Admin admin = Objects.requireNonNull(admins.get(broker));
+        return admin.describeClusterAt(client(broker)).whenComplete((view, failure) -> {
+            if (failure != null) {
+                redials.compute(
+                        broker, (any, last) -> last == null || last.isDone() ? admin.describeLiveBrokers() : last);
+            }
+        });
     }
 
     private static <T> Optional<T> answer(CompletableFuture<T> call) {

@@ -1,6 +1,5 @@
 package io.tidemark.chaos.nemesis;
 
-import java.util.Random;
 import io.tidemark.chaos.disk.DiskFault;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
@@ -8,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -198,17 +198,12 @@ public enum Nemesis {
             case DISK_FAILING -> HostFaults.failDisk(strike, DiskFault.FAILING);
             case DISK_SLOW -> HostFaults.failDisk(strike, DiskFault.SLOW);
             case DISK_LOW -> HostFaults.lowerFreeSpace(strike);
-            case BIT_FLIP ->
-                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.flipBit(host, random));
-            case TRUNCATE ->
-                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.truncate(host, random));
-            case SEGMENT_FLIP ->
-                HostFaults.damage(strike, (disks, host) -> disks.flipSegmentBit(host, random));
-            case SEGMENT_CUT ->
-                HostFaults.damage(strike, (disks, host) -> disks.truncateSegment(host, random));
+            case BIT_FLIP -> HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.flipBit(host, random));
+            case TRUNCATE -> HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.truncate(host, random));
+            case SEGMENT_FLIP -> HostFaults.damage(strike, (disks, host) -> disks.flipSegmentBit(host, random));
+            case SEGMENT_CUT -> HostFaults.damage(strike, (disks, host) -> disks.truncateSegment(host, random));
             case SEALED_FLIP ->
-                HostFaults.damage(
-                        strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), random));
+                HostFaults.damage(strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), random));
             case SEALED_CUT -> HostFaults.damage(strike, (disks, host) -> disks.cutSealed(host, strike.partition()));
             case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
             case WIPE -> HostFaults.wipe(strike);

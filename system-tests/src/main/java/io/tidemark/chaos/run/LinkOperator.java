@@ -6,7 +6,6 @@ import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.Recording;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Runs the {@code tidemark mirror} commands of a run at the second cluster. */
@@ -59,17 +58,12 @@ record LinkOperator(Tool tool, Recording recording) {
 
     /** Only an incomplete comparison is repeated: a difference counts even if it is gone at the next look. */
     private boolean verifies() {
-        AtomicReference<Tool.Ended> last = new AtomicReference<>();
-        boolean complete = tool.cluster()
-                .await(
-                        () -> {
-                            last.set(tool.run(GROUP, "verify", MirrorPlan.LINK, "--deep"));
-                            return last.get().exitCode() != INCOMPLETE;
-                        },
-                        patience());
-        return complete
-                && last.get().exitCode() == 0
-                && last.get().result().filter(this::coversAll).isPresent();
+        long deadlineNanos = recording.nowNanos() + patience().toNanos();
+        Tool.Ended ended;
+        do {
+            ended = tool.run(GROUP, "verify", MirrorPlan.LINK, "--deep");
+        } while (ended.exitCode() == INCOMPLETE && recording.nowNanos() < deadlineNanos);
+        return ended.exitCode() == 0 && ended.result().filter(this::coversAll).isPresent();
     }
 
     /** To {@code verify}, records that are not copied are no difference. */

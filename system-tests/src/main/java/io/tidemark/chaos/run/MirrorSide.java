@@ -50,11 +50,11 @@ final class MirrorSide implements AutoCloseable {
             return new MirrorSide(home, schedule, recording, testbed);
         } catch (RuntimeException e) {
             try (recording) {
-if (testbed != null) {
-testbed.close();
-}
-}
-throw e;
+                if (testbed != null) {
+                    testbed.close();
+                }
+            }
+            throw e;
         }
     }
 
