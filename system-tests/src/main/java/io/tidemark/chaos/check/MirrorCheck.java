@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,8 +53,9 @@ final class MirrorCheck {
 
     static Result check(MirrorEvidence evidence, List<TopicPartition> partitions) {
         MirrorCheck check = new MirrorCheck(evidence, partitions);
-        check.judge("the following reader", evidence.followed());
-        check.judge("the final read", evidence.finalRead());
+        // It is closed before the last of the mirror's own writes.
+        check.judge("the following reader", evidence.followed(), evidence.committed()::contains);
+        check.judge("the final read", evidence.finalRead(), any -> true);
         Map<String, Long> counts = counts(evidence);
         List<String> shortfalls = new ArrayList<>();
         counts.forEach((what, count) -> {
@@ -101,7 +103,7 @@ final class MirrorCheck {
                 .count();
     }
 
-    private void judge(String reader, List<Entry> reads) {
+    private void judge(String reader, List<Entry> reads, Predicate<Entry> isDue) {
         Set<Entry> got = new HashSet<>(reads);
         Set<Place> taken = known.stream().map(Place::of).collect(Collectors.toSet());
         Set<Entry> seen = new HashSet<>();
@@ -121,7 +123,9 @@ final class MirrorCheck {
                 duplicated.add(example(reader + " got a second", read));
             }
         }
-        owed().filter(entry -> !got.contains(entry)).forEach(entry -> lost.add(example(reader + " lacks", entry)));
+        owed().filter(isDue)
+                .filter(entry -> !got.contains(entry))
+                .forEach(entry -> lost.add(example(reader + " lacks", entry)));
     }
 
     /** Both sides compact, so of each record key only the last record must be there. */

@@ -38,6 +38,7 @@ final class MirrorCheckTest {
     @Test
     void shouldPassAFaithfulCopyWhetherOrNotItIsCompacted() {
         finalRead.removeAll(List.of(SUPERSEDED, UNPLACED));
+        followed.remove(OWN);
 
         assertThat(illegal()).isEmpty();
         assertThat(check().shortfalls()).isEmpty();
