@@ -8,6 +8,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.metadata.LinkedNames;
 import io.tidemark.wire.v1.DescribeConfigsResponse;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ public final class MetadataApi {
     private final int brokerId;
     private final Map<String, String> file;
     private final FileComparisons comparisons;
+    private volatile LinkedNames linkedNames = LinkedNames.NONE;
 
     /** The settings of a topic or broker; none if there is an error. */
     public record Configs(ErrorCode error, String message, List<ConfigEntry> entries) {}
@@ -63,6 +65,13 @@ public final class MetadataApi {
                 topics(caller, view, selection).toList(),
                 view.format(),
                 caller.kafkaListener());
+    }
+
+    /** The link that may still create a mirror of that name. Not for a response: it checks no right. */
+    public Optional<String> linkClaiming(String topic) {
+        LinkedNames names = linkedNames.in(views.get());
+        linkedNames = names;
+        return names.linkOf(topic);
     }
 
     /** Needs DESCRIBE_CONFIGS on the topic; without a topic, describes this broker and needs that on the cluster. */

@@ -6,6 +6,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.AdminRequest;
+import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.Responder;
 import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.common.AdminErrors;
@@ -14,6 +15,7 @@ import io.tidemark.wire.v1.CreateTopicResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -28,15 +30,17 @@ final class AutoCreation {
     static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final AdminApi admin;
+    private final MetadataApi metadata;
     private final Scheduler scheduler;
     private final Predicate<String> isReserved;
     /** What clients are told about each name. Guarded by this. */
     private final Map<String, KafkaError> attempts = new HashMap<>();
 
     /** @param isReserved whether brokers may have the logs of a topic of that name that a restored ZooKeeper lacks */
-    AutoCreation(AdminApi admin, Scheduler scheduler, Predicate<String> isReserved) {
+    AutoCreation(AdminApi admin, MetadataApi metadata, Scheduler scheduler, Predicate<String> isReserved) {
         this.isReserved = isReserved;
         this.admin = admin;
+        this.metadata = metadata;
         this.scheduler = scheduler;
     }
 
@@ -49,6 +53,13 @@ final class AutoCreation {
         if (isReserved.test(name)) {
             exchange.warn(
                     "topic " + name + " is not created: brokers may have its logs; see tidemark broker strays list");
+            return KafkaError.LEADER_NOT_AVAILABLE;
+        }
+        Optional<String> link = metadata.linkClaiming(name);
+        if (link.isPresent()) {
+            exchange.warn("topic " + name + " is not created: link " + link.get()
+                    + " may mirror it; if the source will not have it, run tidemark topic create");
+            // With UNKNOWN_TOPIC_OR_PARTITION, librdkafka fails its queued records after 30 s.
             return KafkaError.LEADER_NOT_AVAILABLE;
         }
         synchronized (this) {

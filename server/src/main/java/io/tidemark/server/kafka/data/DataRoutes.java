@@ -32,7 +32,8 @@ public final class DataRoutes {
             boolean autoCreateTopics,
             Predicate<String> isReserved) {
         KafkaMetadata metadata = new KafkaMetadata(
-                api.metadata(), autoCreateTopics ? new AutoCreation(api.admin(), scheduler, isReserved) : null);
+                api.metadata(),
+                autoCreateTopics ? new AutoCreation(api.admin(), api.metadata(), scheduler, isReserved) : null);
         KafkaOffsets offsets = new KafkaOffsets(api);
         PartitionProducers producers = new PartitionProducers(api);
         return List.of(

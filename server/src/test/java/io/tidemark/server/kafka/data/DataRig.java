@@ -21,12 +21,14 @@ import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.replication.fetch.FetchSessions;
 import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.fetch.internal.PartitionWatches;
@@ -108,6 +110,8 @@ final class DataRig {
     ConnectionState connection = new ConnectionState();
     int controller = 2;
     int policyReads;
+    MirrorState mirror = MirrorState.NONE;
+    final SortedMap<String, MirrorLink> links = new TreeMap<>();
 
     private final List<Route<?, ?>> routes;
     private AclPolicy policy;
@@ -207,24 +211,27 @@ final class DataRig {
             partitions.put(
                     index,
                     new PartitionState(
-                            ID,
-                            new TopicPartition("t", index),
-                            index == 3 ? -1 : index + 1,
-                            EPOCH,
-                            0,
-                            List.of(1, 2, 3, 4),
-                            List.of(new Member(1, 1), new Member(2, 1), new Member(3, 1)),
-                            List.of(),
-                            1,
-                            1,
-                            Movement.NONE));
+                                    ID,
+                                    new TopicPartition("t", index),
+                                    index == 3 ? -1 : index + 1,
+                                    EPOCH,
+                                    0,
+                                    List.of(1, 2, 3, 4),
+                                    List.of(new Member(1, 1), new Member(2, 1), new Member(3, 1)),
+                                    List.of(),
+                                    1,
+                                    1,
+                                    Movement.NONE)
+                            .withMirror(mirror));
         }
-        return new ClusterView(
+        ClusterView view = new ClusterView(
                 controller,
                 1,
                 brokers,
                 new TreeMap<>(Map.of("t", new TopicState("t", ID, new TreeMap<>(), partitions))),
                 BrokerPolicy.NONE);
+        return new ClusterView(
+                controller, 1, brokers, view.topics(), view.policy(), view.topicNames(), view.format(), links);
     }
 
     private static <T> T unexpected() {

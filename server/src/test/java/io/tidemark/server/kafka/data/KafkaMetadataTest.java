@@ -17,6 +17,8 @@ import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStatus.State;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.mirror.MirrorLink;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -130,6 +132,22 @@ final class KafkaMetadataTest {
     void shouldCreateNoTopicInPlaceOfOneThatAwaitsAdoption() {
         assertThat(errors(true, "awaits-adoption")).containsExactly(5);
         assertThat(rig.creations).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveANameToALinkUntilAllItsTopicsAreSwitched() {
+        rig.links.put("old", new MirrorLink("old", "source", MirrorLink.Scope.of("t|orders.*"), 0, false));
+        assertThat(errors(true, "orders")).containsExactly(5);
+        rig.mirror = MirrorState.copying("old", Absent.TOPIC_ID, 0);
+        assertThat(errors(true, "orders")).containsExactly(5);
+        assertThat(rig.creations).isEmpty();
+
+        errors(true, "other");
+        assertThat(rig.creations).hasSize(1);
+
+        rig.mirror = new MirrorState(MirrorState.Mode.PROMOTED, "old", Absent.TOPIC_ID, 0, -1, 3, 0, -1, "");
+        errors(true, "orders");
+        assertThat(rig.creations).hasSize(2);
     }
 
     @Test
