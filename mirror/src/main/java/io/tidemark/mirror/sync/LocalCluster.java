@@ -29,5 +29,6 @@ public interface LocalCluster {
 
     CompletableFuture<Optional<String>> add(MirrorChange.AddTopic topic);
 
-    CompletableFuture<Optional<String>> configure(String topic, SortedMap<String, String> set, SortedSet<String> unset);
+    CompletableFuture<Optional<String>> configure(
+            String link, String topic, SortedMap<String, String> set, SortedSet<String> unset);
 }

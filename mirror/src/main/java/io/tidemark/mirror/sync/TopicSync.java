@@ -69,7 +69,7 @@ final class TopicSync {
                     .thenAcceptAsync(refusal -> settle.accept(refusal, () -> onAdded(add.change())), round.loop());
         }
         if (step instanceof TopicPlan.Configure change && round.mayChange() && isStillMirror(round, change)) {
-            return cluster.configure(change.topic(), change.set(), change.unset())
+            return cluster.configure(round.link().name(), change.topic(), change.set(), change.unset())
                     .thenAcceptAsync(refusal -> settle.accept(refusal, () -> onChanged(round, change)), round.loop());
         }
         return CompletableFuture.allOf();

@@ -122,7 +122,7 @@ public final class FakeCluster implements LocalCluster, LocalAcls {
 
     @Override
     public CompletableFuture<Optional<String>> configure(
-            String name, SortedMap<String, String> set, SortedSet<String> unset) {
+            String link, String name, SortedMap<String, String> set, SortedSet<String> unset) {
         TopicState topic = topics.get(name);
         SortedMap<String, String> configs = new TreeMap<>(topic.configs());
         configs.keySet().removeAll(unset);

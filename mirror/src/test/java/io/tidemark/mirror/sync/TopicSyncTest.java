@@ -137,7 +137,7 @@ final class TopicSyncTest extends SyncRig {
         source.create("a", 1);
         link(".*");
         var unused = cluster.configure(
-                "a", new TreeMap<>(Map.of("retention.ms", "1", "min.insync.replicas", "2")), new TreeSet<>());
+                LINK, "a", new TreeMap<>(Map.of("retention.ms", "1", "min.insync.replicas", "2")), new TreeSet<>());
         round();
         round();
 

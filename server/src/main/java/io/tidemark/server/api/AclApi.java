@@ -58,13 +58,13 @@ public final class AclApi {
         store.alter(change, validateOnly, outcome -> {
             if (outcome instanceof AclStore.Outcome.Refused refused) {
                 if (!validateOnly) {
-                    audit(caller, change, refused.error());
+                    audit(caller.audit(), change, refused.error());
                 }
                 callback.accept(new Altered(refused.error(), refused.message(), new AclChange(List.of(), List.of())));
             } else if (outcome instanceof AclStore.Outcome.Done done) {
                 AclChange effect = done.effect();
                 if (!validateOnly) {
-                    audit(caller, effect, ErrorCode.NONE);
+                    audit(caller.audit(), effect, ErrorCode.NONE);
                     LOG.info(
                             "{} created the ACLs {} and deleted {}",
                             caller.principal(),
@@ -83,8 +83,7 @@ public final class AclApi {
     }
 
     /** A line for each entry, so that a search for a principal or a resource finds it; one for a change that has failed. */
-    private static void audit(Caller caller, AclChange change, ErrorCode error) {
-        Auditor auditor = caller.audit();
+    static void audit(Auditor auditor, AclChange change, ErrorCode error) {
         if (error != ErrorCode.NONE && error.outcome() != ErrorCode.Outcome.UNKNOWN) {
             auditor.change("AlterAcls", "cluster", error, Map.of());
             return;

@@ -6,6 +6,7 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.mirror.sync.LocalAcls;
 import io.tidemark.server.api.AclApi;
+import io.tidemark.server.api.LinkAudit;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.SettingsApi;
@@ -103,7 +104,12 @@ final class GrpcInbound implements Transport.Inbound {
 
     @Override
     public Optional<LocalAcls> acls() {
-        return Optional.of(new LinkedAcls(acls, host.security()::policy));
+        return Optional.of(new LinkedAcls(acls, host.security()::policy, linkAudit()));
+    }
+
+    @Override
+    public LinkAudit linkAudit() {
+        return new LinkAudit(host.security().audit());
     }
 
     @Override

@@ -6,13 +6,14 @@ import io.tidemark.mirror.sync.LocalAcls;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.mirror.AclCopy;
+import io.tidemark.server.api.LinkAudit;
 import io.tidemark.server.kafka.admin.AclBindings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Binds the links to the cluster's ACLs. A source's bindings mean what those of a CreateAcls request do. */
-record LinkedAcls(AclStore store, Supplier<AclPolicy> policy) implements LocalAcls {
+record LinkedAcls(AclStore store, Supplier<AclPolicy> policy, LinkAudit audit) implements LocalAcls {
     @Override
     public Optional<Entries> entries() {
         AclPolicy now = policy.get();
@@ -29,12 +30,13 @@ record LinkedAcls(AclStore store, Supplier<AclPolicy> policy) implements LocalAc
     @Override
     public CompletableFuture<Optional<String>> change(AclCopy change) {
         CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
-        store.copy(
-                change,
-                outcome -> refusal.complete(
-                        outcome instanceof AclStore.Outcome.Refused refused
-                                ? Optional.of(refused.message())
-                                : Optional.empty()));
+        store.copy(change, outcome -> {
+            audit.onAcls(change, outcome);
+            refusal.complete(
+                    outcome instanceof AclStore.Outcome.Refused refused
+                            ? Optional.of(refused.message())
+                            : Optional.empty());
+        });
         return refusal;
     }
 }

@@ -157,7 +157,7 @@ public final class BrokerAssembly {
                 "copy of group offsets",
                 () -> mirroring.copyGroups(new GroupMirroring(context, groups, ports.lags())),
                 GroupCopier::close);
-        steps.start("mirror sync", () -> mirroring.startSync(context, this, inbound.acls()), MirrorSync::close);
+        steps.start("mirror sync", () -> mirroring.startSync(context, this, inbound), MirrorSync::close);
         RequestLayer requests =
                 steps.start("request layer", () -> new RequestLayer(context, this, ports), RequestLayer::close);
         Transport.Listening listening =

@@ -60,13 +60,17 @@ public final class Mirroring {
     }
 
     /** Once the ACLs are read, and before the first push. */
-    MirrorSync startSync(BrokerContext context, BrokerAssembly broker, Optional<LocalAcls> acls) {
+    MirrorSync startSync(BrokerContext context, BrokerAssembly broker, Transport.Inbound inbound) {
         BrokerEnvironment environment = context.environment();
         MirrorSync started = new MirrorSync(new SyncEnvironment(
                 broker.peers().sources(),
                 new LinkedCluster(
-                        context, broker.controller(), broker.replication().local(), environment.randomness("mirrors")),
-                acls,
+                        context,
+                        broker.controller(),
+                        broker.replication().local(),
+                        environment.randomness("mirrors"),
+                        inbound.linkAudit()),
+                inbound.acls(),
                 problems,
                 environment.mirrorSettings().times(),
                 environment.clock(),

@@ -18,6 +18,8 @@ import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
+import io.tidemark.server.api.LinkAudit;
+import io.tidemark.server.audit.AuditSink;
 import io.tidemark.server.clock.PeerClocks;
 import io.tidemark.server.restore.SurveyPeers;
 import io.tidemark.server.txn.TxnPeers;
@@ -94,6 +96,11 @@ public interface Transport {
         /** What links change the ACLs with; the simulator has none. */
         default Optional<LocalAcls> acls() {
             return Optional.empty();
+        }
+
+        /** Where links record their changes; the simulator has no audit log. */
+        default LinkAudit linkAudit() {
+            return new LinkAudit(AuditSink.NONE);
         }
 
         /** Starts to accept requests. Those of clients go to {@code requests}. */
