@@ -134,7 +134,12 @@ final class MirrorVerify implements Callable<Integer> {
         int maxKeys = (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_KEY);
         Result result = Comparison.of(
                 new Comparison.Task(
-                        partition, local.ends(), there, local.isCompacted() ? Detail.RECORDS : ofBatches, maxKeys),
+                        partition,
+                        local.ends(),
+                        there,
+                        local.isCompacted() ? Detail.RECORDS : ofBatches,
+                        maxKeys,
+                        state.isSwitched()),
                 logs);
         if (!result.problem().isEmpty()) {
             unreadable.incrementAndGet();

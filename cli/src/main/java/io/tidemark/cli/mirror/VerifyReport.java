@@ -40,6 +40,11 @@ record VerifyReport(String link, boolean deep, List<Result> results) {
                 .flatMap(row -> row.listed().stream().map(how -> row.partition() + ": " + how))
                 .limit(SHOWN)
                 .forEach(out::remark);
+        results.stream()
+                .filter(row -> row.undecidedKeys() > 0)
+                .limit(SHOWN)
+                .forEach(row -> out.note("warning: " + row.partition() + ": " + row.undecidedKeys()
+                        + " of the source's keys have no value here; they may have been deleted since the switch"));
         problems.stream().limit(SHOWN).forEach(out::note);
         out.remark(
                 "partitions: " + results.size() + ", differences: " + differences + ", incomplete: " + problems.size());
@@ -53,7 +58,10 @@ record VerifyReport(String link, boolean deep, List<Result> results) {
         if (row.differences() > 0) {
             return "differs";
         }
-        return row.problem().isEmpty() ? "equal" : "incomplete";
+        if (!row.problem().isEmpty()) {
+            return "incomplete";
+        }
+        return row.undecidedKeys() == 0 ? "equal" : "undecided";
     }
 
     private static String offset(long offset) {
@@ -69,6 +77,7 @@ record VerifyReport(String link, boolean deep, List<Result> results) {
         json.addProperty("uncopiedOffsets", row.uncopiedOffsets());
         json.addProperty("compared", row.compared());
         json.addProperty("differences", row.differences());
+        json.addProperty("undecidedKeys", row.undecidedKeys());
         json.add("firstDifferences", MirrorFormat.strings(row.listed()));
         json.addProperty("problem", row.problem().isEmpty() ? null : row.problem());
         return json;

@@ -20,19 +20,23 @@ public final class Comparison {
     private final long end;
     private final List<String> listed = new ArrayList<>();
     private long differences;
+    private long undecidedKeys;
     private long compared;
 
     /**
      * @param mirror with the end of the last epoch that was copied, and taken before {@code source}
      * @param detail RECORDS for a compacted topic
      * @param maxKeys of a compacted topic that are held at a time; more of them take more passes
+     * @param isSwitched whether the mirror's records after the copy are this cluster's own
      */
-    public record Task(TopicPartition partition, LogEnds mirror, LogEnds source, Detail detail, int maxKeys) {}
+    public record Task(
+            TopicPartition partition, LogEnds mirror, LogEnds source, Detail detail, int maxKeys, boolean isSwitched) {}
 
     /**
      * @param startOffset what lies below it was deleted on one side, maybe meanwhile
      * @param uncopiedOffsets that the source had beyond the mirror's copy
      * @param compared batches or records that both sides have
+     * @param undecidedKeys whose last value only the source has, and that may have been deleted here since the switch
      * @param problem why the comparison is incomplete; else empty
      */
     public record Result(
@@ -42,14 +46,15 @@ public final class Comparison {
             long uncopiedOffsets,
             long compared,
             long differences,
+            long undecidedKeys,
             List<String> listed,
             String problem) {
         public static Result unread(TopicPartition partition, String problem) {
-            return new Result(partition, -1, -1, 0, 0, 0, List.of(), problem);
+            return new Result(partition, -1, -1, 0, 0, 0, 0, List.of(), problem);
         }
 
         public static Result different(TopicPartition partition, String difference) {
-            return new Result(partition, -1, -1, 0, 0, 1, List.of(difference), "");
+            return new Result(partition, -1, -1, 0, 0, 1, 0, List.of(difference), "");
         }
     }
 
@@ -84,7 +89,7 @@ public final class Comparison {
             if (task.detail() == Detail.RECORDS) {
                 compareKeys();
             } else {
-                window.walk(end, end, this::onBatches);
+                window.walk(end, this::onBatches);
             }
         } catch (UnreadableException e) {
             problem = String.valueOf(e.getMessage());
@@ -96,6 +101,7 @@ public final class Comparison {
                 Math.max(0, task.source().highWatermark() - copiedEnd()),
                 compared,
                 differences,
+                undecidedKeys,
                 List.copyOf(listed),
                 problem);
     }
@@ -105,14 +111,28 @@ public final class Comparison {
         while (lowestKey.isPresent()) {
             boolean isFirst = lowestKey.getAsLong() == Long.MIN_VALUE;
             LastValues values = new LastValues(lowestKey.getAsLong(), task.maxKeys());
-            window.walk(end, end, (mirror, source) -> {
+            window.walk(end, (mirror, source) -> {
                 if (isFirst && areIntact(mirror, source) && mirror != null && source != null) {
                     compare("record", mirror, source);
                 }
                 values.onPair(mirror, source);
             });
-            lowestKey = values.resolve(window, end, this::differ);
+            lowestKey = values.resolve(window, end, this::onUnequalKey);
         }
+    }
+
+    /** A tombstone that was written after the switch removes a key's value, and in the end itself. */
+    private void onUnequalKey(LastValues.Unequal key) {
+        if (task.isSwitched() && key.mirrorOffset() < 0 && key.mirrorEnd() > copiedEnd()) {
+            undecidedKeys++;
+        } else {
+            differ("a key has " + words(key.mirrorOffset()) + " here, and " + words(key.sourceOffset())
+                    + " at the source");
+        }
+    }
+
+    private static String words(long offset) {
+        return offset < 0 ? "no value" : "its last value at offset " + offset;
     }
 
     private void onBatches(@Nullable Entry mirror, @Nullable Entry source) {

@@ -28,6 +28,13 @@ final class LastValues {
         private long source = -1;
     }
 
+    /**
+     * The offsets of a key's last values, as in a {@link Suspect}.
+     *
+     * @param mirrorEnd up to which the mirror was read
+     */
+    record Unequal(long mirrorOffset, long sourceOffset, long mirrorEnd) {}
+
     LastValues(long lowestKey, int maxKeys) {
         this.lowestKey = lowestKey;
         this.maxKeys = maxKeys;
@@ -55,20 +62,27 @@ final class LastValues {
     }
 
     /** After the first walk. Returns the lowest hash of the next range, if there is one. */
-    OptionalLong resolve(Window window, long end, Consumer<String> differences) {
-        if (!suspects.isEmpty()) {
-            window.walk(
-                    window.refresh(Side.MIRROR).lastStableOffset(),
-                    window.refresh(Side.SOURCE).lastStableOffset(),
-                    (mirror, source) -> {
-                        onRecord(Side.MIRROR, mirror, end);
-                        onRecord(Side.SOURCE, source, end);
-                    });
+    OptionalLong resolve(Window window, long end, Consumer<Unequal> unequal) {
+        long mirrorEnd = 0;
+        long sourceEnd = 0;
+        // The last walk reads only what was written meanwhile, which a cleaner may have preferred to a record of the
+        // walk before.
+        for (int walk = 0; walk < 2 && !suspects.isEmpty(); walk++) {
+            Window.Span own =
+                    new Window.Span(mirrorEnd, window.refresh(Side.MIRROR).lastStableOffset());
+            Window.Span other =
+                    new Window.Span(sourceEnd, window.refresh(Side.SOURCE).lastStableOffset());
+            window.walk(own, other, (mirror, source) -> {
+                onRecord(Side.MIRROR, mirror, end);
+                onRecord(Side.SOURCE, source, end);
+            });
+            suspects.values().removeIf(key -> key.mirror == key.source);
+            mirrorEnd = own.to();
+            sourceEnd = other.to();
         }
         for (Suspect key : suspects.values()) {
-            if (key.mirror != key.source && Math.max(key.mirror, key.source) >= window.start()) {
-                differences.accept(
-                        "a key has " + words(key.mirror) + " here, and " + words(key.source) + " at the source");
+            if (Math.max(key.mirror, key.source) >= window.start()) {
+                unequal.accept(new Unequal(key.mirror, key.source, mirrorEnd));
             }
         }
         return highestKey == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(highestKey + 1);
@@ -91,9 +105,5 @@ final class LastValues {
 
     private static boolean isCommitted(@Nullable Entry entry) {
         return entry != null && (entry.kind() == Kind.VALUE || entry.kind() == Kind.TOMBSTONE);
-    }
-
-    private static String words(long offset) {
-        return offset < 0 ? "no value" : "its last value at offset " + offset;
     }
 }

@@ -23,6 +23,9 @@ final class Window {
         void accept(@Nullable Entry mirror, @Nullable Entry source);
     }
 
+    /** @param to exclusive */
+    record Span(long from, long to) {}
+
     Window(TopicPartition partition, Logs logs, Detail detail, long start) {
         this.partition = partition;
         this.logs = logs;
@@ -47,10 +50,15 @@ final class Window {
         }
     }
 
-    /** Walks both logs in step, each up to its own end. */
-    void walk(long mirrorEnd, long sourceEnd, Pairs pairs) {
-        Cursor mirror = new Cursor(Side.MIRROR, mirrorEnd);
-        Cursor source = new Cursor(Side.SOURCE, sourceEnd);
+    /** Walks both logs in step, up to that offset. */
+    void walk(long end, Pairs pairs) {
+        walk(new Span(0, end), new Span(0, end), pairs);
+    }
+
+    /** Walks both logs in step, each through its own offsets. */
+    void walk(Span ofMirror, Span ofSource, Pairs pairs) {
+        Cursor mirror = new Cursor(Side.MIRROR, ofMirror);
+        Cursor source = new Cursor(Side.SOURCE, ofSource);
         while (true) {
             long startBefore = start;
             Entry own = mirror.peek();
@@ -81,9 +89,10 @@ final class Window {
         private final Deque<Entry> entries = new ArrayDeque<>();
         private long next;
 
-        Cursor(Side side, long end) {
+        Cursor(Side side, Span span) {
             this.side = side;
-            this.end = end;
+            this.next = span.from();
+            this.end = span.to();
         }
 
         /** Null at the end. */

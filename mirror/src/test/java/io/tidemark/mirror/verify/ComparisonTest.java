@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,7 @@ final class ComparisonTest implements Logs {
     private Runnable afterRead = () -> {};
     private int emptyResponses;
     private int maxKeys = 100;
+    private long switchOffset = -1;
 
     @Test
     void shouldFindEachKindOfDifferenceBetweenBatches() {
@@ -65,7 +67,7 @@ final class ComparisonTest implements Logs {
         source.add(batch(0, -1, "a=1"));
         both(batch(9, 1, "a=2"), marker(10, true));
 
-        assertThat(compare(Detail.DECODED_BATCHES)).isEqualTo(new Result(ORDERS, 0, 11, 0, 3, 0, List.of(), ""));
+        assertThat(compare(Detail.DECODED_BATCHES)).isEqualTo(new Result(ORDERS, 0, 11, 0, 3, 0, 0, List.of(), ""));
     }
 
     @Test
@@ -84,7 +86,7 @@ final class ComparisonTest implements Logs {
         LongStream.range(0, 10).forEach(offset -> both(batch(offset, 1, "a=1")));
         afterRead = () -> source.start = 6;
 
-        assertThat(compare(Detail.BATCHES)).isEqualTo(new Result(ORDERS, 6, 10, 0, 4, 0, List.of(), ""));
+        assertThat(compare(Detail.BATCHES)).isEqualTo(new Result(ORDERS, 6, 10, 0, 4, 0, 0, List.of(), ""));
     }
 
     @Test
@@ -117,7 +119,7 @@ final class ComparisonTest implements Logs {
         // Not copied yet, but it has already replaced offset 2.
         source.add(batch(7, 1, "c=2"));
 
-        assertThat(compare(Detail.RECORDS)).isEqualTo(new Result(ORDERS, 0, 7, 1, 2, 0, List.of(), ""));
+        assertThat(compare(Detail.RECORDS)).isEqualTo(new Result(ORDERS, 0, 7, 1, 2, 0, 0, List.of(), ""));
     }
 
     @Test
@@ -133,6 +135,46 @@ final class ComparisonTest implements Logs {
                         "a key has its last value at offset 0 here, and no value at the source",
                         "a key has its last value at offset 1 here, and no value at the source",
                         "a key has its last value at offset 3 here, and no value at the source");
+    }
+
+    @Test
+    void shouldNotBlameTheCopyForAKeyThatMayHaveBeenDeletedSinceTheSwitch() {
+        source.add(batch(0, 1, "deleted=1"), batch(1, 1, "replaced=1"));
+        mirror.add(batch(2, 1, "extra=1"));
+        both(batch(3, 1, "z=1"));
+        switchOffset = 4;
+        assertThat(compare(Detail.RECORDS).differences()).as("before any write").isEqualTo(3);
+
+        // The tombstone at offset 4 has expired.
+        mirror.add(batch(5, 3, "replaced=2"));
+        Result result = compare(Detail.RECORDS);
+
+        assertThat(result.listed())
+                .containsExactly("a key has its last value at offset 2 here, and no value at the source");
+        assertThat(result.undecidedKeys()).isOne();
+    }
+
+    @Test
+    void shouldPassAKeyThatIsWrittenAndCompactedDuringTheComparison() {
+        source.add(batch(0, 1, "a=1"));
+        both(batch(1, 1, "z=1"));
+        source.add(batch(2, 1, "z=2"));
+        mirror.add(batch(2, 1, "z=2"));
+        LogEnds before = ends(Side.MIRROR);
+        // Offset 3 has replaced offset 0 here. The first read after the first walk finds it replaced in turn.
+        mirror.add(batch(3, 1, "a=2"), batch(4, 1, "z=3"));
+        AtomicInteger reads = new AtomicInteger();
+        afterRead = () -> {
+            if (reads.incrementAndGet() == 4) {
+                mirror.batches.remove(2);
+                mirror.add(batch(5, 1, "a=3"));
+            }
+        };
+
+        Result result =
+                Comparison.of(new Comparison.Task(ORDERS, before, before, Detail.RECORDS, maxKeys, false), this);
+
+        assertThat(result.listed()).isEmpty();
     }
 
     @Test
@@ -167,7 +209,8 @@ final class ComparisonTest implements Logs {
     public LogEnds ends(Side side) {
         Log log = side == Side.MIRROR ? mirror : source;
         long end = RecordBatch.at(log.batches.get(log.batches.size() - 1), 0).nextOffset();
-        return new LogEnds("", 9, log.start, end, end, end, new LogEnds.EpochEnd(2, end));
+        return new LogEnds(
+                "", 9, log.start, end, end, end, new LogEnds.EpochEnd(2, switchOffset < 0 ? end : switchOffset));
     }
 
     /** Two batches at a time. */
@@ -197,7 +240,9 @@ final class ComparisonTest implements Logs {
     }
 
     private Result compare(Detail detail) {
-        return Comparison.of(new Comparison.Task(ORDERS, ends(Side.MIRROR), ends(Side.SOURCE), detail, maxKeys), this);
+        return Comparison.of(
+                new Comparison.Task(ORDERS, ends(Side.MIRROR), ends(Side.SOURCE), detail, maxKeys, switchOffset >= 0),
+                this);
     }
 
     private void both(ByteBuffer... batches) {
