@@ -91,7 +91,8 @@ final class MirrorPromote implements Callable<Integer> {
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "2m",
-            description = "how long catching up, the fence and the proof may each take; default ${DEFAULT-VALUE}")
+            description =
+                    "how long each step may take: catching up, copying settings and ACLs, the fence, the proof; default ${DEFAULT-VALUE}")
     private int waitSeconds;
 
     @Override
@@ -143,6 +144,7 @@ final class MirrorPromote implements Callable<Integer> {
             Promotion promotion = new Promotion(
                     session,
                     mirrors,
+                    named.isEmpty(),
                     producersStopped ? Optional.empty() : Optional.of(fence),
                     Duration.ofSeconds(waitSeconds));
             Proof.Round first = promotion.look();

@@ -23,13 +23,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The steps of {@code mirror promote} up to the switch: catch up, fence, prove. Each may be repeated. Used once. */
+/** The steps of {@code mirror promote} up to the switch: catch up, copy settings and ACLs, fence, prove. Each may be repeated. Used once. */
 final class Promotion {
     private static final Clock CLOCK = new SystemClock();
 
     private final MirrorSession session;
     private final String link;
     private final SortedSet<String> topics;
+    private final boolean isWholeLink;
     private final Optional<FenceAccess> fence;
     private final Duration limit;
     private final Waiting waiting = new Waiting();
@@ -38,13 +39,20 @@ final class Promotion {
     private volatile boolean mayBeFenced;
 
     /**
+     * @param isWholeLink whether the operator has named no topics
      * @param fence empty if the producers are stopped
      * @param limit of each step
      */
-    Promotion(MirrorSession session, LinkTopics mirrors, Optional<FenceAccess> fence, Duration limit) {
+    Promotion(
+            MirrorSession session,
+            LinkTopics mirrors,
+            boolean isWholeLink,
+            Optional<FenceAccess> fence,
+            Duration limit) {
         this.session = session;
         this.link = mirrors.link().name();
         this.topics = mirrors.names();
+        this.isWholeLink = isWholeLink;
         this.fence = fence;
         this.limit = limit;
     }
@@ -75,14 +83,38 @@ final class Promotion {
      * @param first the source's ends when the command began
      */
     SortedMap<TopicPartition, Long> run(SourceEnds first, Progress progress) {
-        fence.ifPresent(access -> {
-            // Producers wait from the fence on, so the backlog is copied before it.
+        // Producers wait from the fence on, so all that can be is copied before it.
+        if (fence.isPresent()) {
             await("catching up", () -> behind(first));
+        }
+        sync(progress);
+        fence.ifPresent(access -> {
             await("fencing the source", () -> setFence(access));
             progress.step("fenced the source: it refuses writes to " + LinkTopics.some(topics));
         });
         await("proving that the source has nothing more", this::prove);
         return proven;
+    }
+
+    private void sync(Progress progress) {
+        LastSync sync = new LastSync(session, link);
+        await("copying settings and ACLs", sync::attempt);
+        List<String> omissions = sync.omissions(topics);
+        if (!omissions.isEmpty()) {
+            progress.note("warning: not everything is copied: " + Waiting.summary(omissions));
+        }
+        if (!isWholeLink) {
+            return;
+        }
+        SortedSet<String> added =
+                LinkTopics.of(session, link, List.of()).mirrors().names();
+        added.removeAll(topics);
+        if (!added.isEmpty()) {
+            throw session.failure(
+                    ExitCode.REFUSED,
+                    "the link has got " + LinkTopics.some(added) + " from the source since the command began",
+                    aftermath());
+        }
     }
 
     private void await(String stage, Supplier<List<String>> reasons) {

@@ -8,6 +8,7 @@ import io.tidemark.model.mirror.FenceState;
 import io.tidemark.model.mirror.LocalEnds;
 import io.tidemark.model.mirror.SourceEnds;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,6 +50,11 @@ public final class CutoverAdmin {
     /** Checks, sets or lifts the fence of mirrors at their source, as the link's user. */
     public CompletableFuture<FenceState> fence(String link, FenceState.Action action, Collection<String> topics) {
         return calls.ask(CutoverAdminMapper.fence(link, action, topics));
+    }
+
+    /** Copies a link's topics, settings and ACLs now. Returns why that has to be repeated, if it has. Not retried. */
+    public CompletableFuture<Optional<String>> sync(Endpoint controller, String link) {
+        return calls.askAt(controller, CutoverAdminMapper.sync(link));
     }
 
     /** Hashes the beginning of a range, for about a second. The mirror's side needs its leader. Not retried. */

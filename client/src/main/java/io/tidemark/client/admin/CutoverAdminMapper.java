@@ -11,7 +11,9 @@ import io.tidemark.wire.v1.DescribeLocalEndsRequest;
 import io.tidemark.wire.v1.DescribeSourceEndsRequest;
 import io.tidemark.wire.v1.FenceSourceRequest;
 import io.tidemark.wire.v1.MirrorServiceGrpc;
+import io.tidemark.wire.v1.SyncLinkRequest;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** The requests of {@link CutoverAdmin}. Pure. */
@@ -46,6 +48,13 @@ final class CutoverAdminMapper {
                         .addAllTopics(topics)
                         .build(),
                 response -> CutoverMapper.fromWire(response));
+    }
+
+    static AdminRequest<?, ?, Optional<String>> sync(String link) {
+        return new AdminRequest<>(
+                MirrorServiceGrpc.getSyncLinkMethod(),
+                SyncLinkRequest.newBuilder().setLink(link).build(),
+                response -> Optional.of(response.getUnfinished()).filter(why -> !why.isEmpty()));
     }
 
     static AdminRequest<?, ?, Digests> digest(Digests.Range range) {

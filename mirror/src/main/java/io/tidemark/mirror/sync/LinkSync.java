@@ -10,7 +10,9 @@ import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +31,14 @@ final class LinkSync {
     private final PromotionWatch watch = new PromotionWatch();
     private Cancellable timer = () -> {};
     private List<String> takenNames = List.of();
+    private boolean isRunning;
     private boolean isClosed;
+
+    /** Callers of {@link #copyNow} that wait for a round to begin. */
+    private final List<CompletableFuture<Optional<String>>> waiting = new ArrayList<>();
+
+    /** Those for which a round has begun. */
+    private final List<CompletableFuture<Optional<String>>> served = new ArrayList<>();
 
     /** @param isController whether this broker also copies, or only watches */
     LinkSync(SyncEnvironment environment, EventLoop loop, MirrorLink link, LinkScope scope, boolean isController) {
@@ -56,14 +65,34 @@ final class LinkSync {
                 .anyMatch(topic -> TopicSurvey.isMirror(round.link().name(), topic));
     }
 
+    /** As {@link MirrorSync#copyNow}. A round that runs already does not count: it may have read the source before the call. */
+    void copyNow(CompletableFuture<Optional<String>> outcome) {
+        if (!isController) {
+            outcome.complete(Optional.of("the controller has changed"));
+            return;
+        }
+        if (waiting.isEmpty() && !isRunning) {
+            timer.cancel();
+            schedule(environment.times().tick(), false);
+        }
+        waiting.add(outcome);
+    }
+
     void close() {
         isClosed = true;
+        served.addAll(waiting);
+        respond(Optional.of("the link or the controller has changed"));
         timer.cancel();
         round.source().close();
     }
 
     /** @param isSecondReading whether the round follows another at once, to confirm its plans */
     private void run(boolean isSecondReading) {
+        isRunning = true;
+        if (!isSecondReading) {
+            served.addAll(waiting);
+            waiting.clear();
+        }
         CompletableFuture<Boolean> copied = isController ? copy() : CompletableFuture.completedFuture(false);
         MirrorSettings.Times times = environment.times();
         SourceException.settle(
@@ -71,14 +100,20 @@ final class LinkSync {
                 round.loop(),
                 isUnconfirmed -> {
                     round.report(LinkProblems.Kind.SOURCE, new TreeMap<>());
-                    boolean readsAgain = isUnconfirmed && !isSecondReading;
-                    schedule(readsAgain ? times.tick() : times.sync(), readsAgain);
+                    if (isUnconfirmed && !isSecondReading) {
+                        schedule(times.tick(), true);
+                    } else {
+                        // What is still unconfirmed has changed since the first reading, or was refused in it.
+                        end(Optional.empty(), times.sync());
+                    }
                 },
                 failure -> {
                     SortedMap<String, String> problem = new TreeMap<>();
                     problem.put(isController ? "topics, settings and ACLs" : "promoted topics", failure.getMessage());
                     round.report(LinkProblems.Kind.SOURCE, problem);
-                    schedule(times.sync().dividedBy(RETRY_SPEED), false);
+                    end(
+                            Optional.of(String.valueOf(failure.getMessage())),
+                            times.sync().dividedBy(RETRY_SPEED));
                 });
     }
 
@@ -95,6 +130,17 @@ final class LinkSync {
             return acls.run(round, survey)
                     .thenCompose(first -> topics.run(round, survey, here).thenApply(second -> first || second));
         });
+    }
+
+    private void end(Optional<String> unfinished, Duration pause) {
+        isRunning = false;
+        respond(unfinished);
+        schedule(waiting.isEmpty() ? pause : environment.times().tick(), false);
+    }
+
+    private void respond(Optional<String> unfinished) {
+        served.forEach(outcome -> outcome.complete(unfinished));
+        served.clear();
     }
 
     private void schedule(Duration pause, boolean isSecondReading) {

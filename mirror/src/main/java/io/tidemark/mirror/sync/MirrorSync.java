@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +60,25 @@ public final class MirrorSync implements AutoCloseable {
                 || !copiedAcls().isEmpty()) {
             loop().ifPresent(open -> open.execute(() -> follow(open)));
         }
+    }
+
+    /**
+     * Copies a link's topics, settings and ACLs without waiting for its next round. Completes on the loop, with the reason if that has to be
+     * repeated. What cannot be copied is only among the link's problems.
+     */
+    public CompletableFuture<Optional<String>> copyNow(String link) {
+        CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
+        loop().ifPresentOrElse(
+                        open -> open.execute(() -> {
+                            LinkSync sync = running.get(link);
+                            if (sync == null) {
+                                outcome.complete(Optional.of("the link is paused, or not known to this broker"));
+                            } else {
+                                sync.copyNow(outcome);
+                            }
+                        }),
+                        () -> outcome.complete(Optional.of("the broker is stopping")));
+        return outcome;
     }
 
     /** Empty once this is closed. */

@@ -20,19 +20,24 @@ import io.tidemark.wire.v1.DescribeMirrorsRequest;
 import io.tidemark.wire.v1.DescribeMirrorsResponse;
 import io.tidemark.wire.v1.DescribeSourceRequest;
 import io.tidemark.wire.v1.DescribeSourceResponse;
+import io.tidemark.wire.v1.SyncLinkRequest;
+import io.tidemark.wire.v1.SyncLinkResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lets operators inspect links and their sources. {@link #describe} needs DESCRIBE on the cluster, and {@link #describeSource} ALTER. A
+ * Lets operators inspect links and their sources. {@link #describe} needs DESCRIBE on the cluster, the other calls ALTER. A
  * topic or a group is left out without DESCRIBE on it.
  */
 public final class MirrorApi {
@@ -44,11 +49,13 @@ public final class MirrorApi {
     private final Supplier<List<MirrorStatus>> statuses;
     private final LinkProblems problems;
     private final SourceCalls sourceCalls;
+    private final Function<String, CompletableFuture<Optional<String>>> copyNow;
     private final Executor describer;
     private final Semaphore descriptions = new Semaphore(MAX_DESCRIPTIONS);
 
     /**
      * @param statuses of the mirrors that this broker leads
+     * @param copyNow {@code MirrorSync.copyNow}
      * @param describer a description walks all partitions, which a network thread must not
      */
     public MirrorApi(
@@ -57,12 +64,14 @@ public final class MirrorApi {
             Supplier<List<MirrorStatus>> statuses,
             LinkProblems problems,
             SourceCalls sourceCalls,
+            Function<String, CompletableFuture<Optional<String>>> copyNow,
             Executor describer) {
         this.brokerId = brokerId;
         this.view = view;
         this.statuses = statuses;
         this.problems = problems;
         this.sourceCalls = sourceCalls;
+        this.copyNow = copyNow;
         this.describer = describer;
     }
 
@@ -99,6 +108,20 @@ public final class MirrorApi {
             LinkScope scope = LinkScope.of(MirrorLinkMapper.fromWire(request.getScope()));
             return source.metadata(null).thenApply(metadata -> MirrorMapper.toWire(inScope(caller, scope, metadata)));
         });
+    }
+
+    public void sync(Caller caller, SyncLinkRequest request, Responder<SyncLinkResponse> responder)
+            throws NotAuthorizedException {
+        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALTER)));
+        String link = request.getLink();
+        sourceCalls.run(
+                link,
+                responder,
+                SyncLinkResponse.getDefaultInstance(),
+                (source, loop) -> copyNow.apply(link)
+                        .thenApply(unfinished -> SyncLinkResponse.newBuilder()
+                                .setUnfinished(unfinished.orElse(""))
+                                .build()));
     }
 
     private static SourceTopics inScope(Caller caller, LinkScope scope, SourceMetadata metadata) {

@@ -37,6 +37,7 @@ public final class MirrorApis {
                 mirroring.replicas()::statuses,
                 mirroring.problems(),
                 mirroring.sourceCalls(),
+                mirroring::copyNow,
                 describer);
         cutover = new CutoverApi(
                 mirroring.sourceCalls(),

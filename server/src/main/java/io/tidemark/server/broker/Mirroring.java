@@ -14,6 +14,7 @@ import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.api.SourceCalls;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,11 @@ public final class Mirroring {
     /** Empty in the simulator. */
     Optional<LocalAcls> acls() {
         return sync.flatMap(MirrorSync::acls);
+    }
+
+    /** As {@link MirrorSync#copyNow}, once the sync has started. */
+    CompletableFuture<Optional<String>> copyNow(String link) {
+        return sync.orElseThrow().copyNow(link);
     }
 
     void onPush() {

@@ -29,6 +29,8 @@ import io.tidemark.wire.v1.CheckSourceRequest;
 import io.tidemark.wire.v1.DescribeMirrorsRequest;
 import io.tidemark.wire.v1.DescribeMirrorsResponse;
 import io.tidemark.wire.v1.DescribeSourceRequest;
+import io.tidemark.wire.v1.SyncLinkRequest;
+import io.tidemark.wire.v1.SyncLinkResponse;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,8 +61,14 @@ final class MirrorApiTest {
             name -> Optional.empty(),
             loops,
             Duration.ofSeconds(30));
-    private final MirrorApi api =
-            new MirrorApi(1, () -> ClusterView.EMPTY, () -> statuses, problems, calls, Runnable::run);
+    private final MirrorApi api = new MirrorApi(
+            1,
+            () -> ClusterView.EMPTY,
+            () -> statuses,
+            problems,
+            calls,
+            link -> CompletableFuture.completedFuture(Optional.of("not yet")),
+            Runnable::run);
 
     private static MirrorStatus status(String link, String topic) {
         return new MirrorStatus(
@@ -100,6 +108,20 @@ final class MirrorApiTest {
                         .build(),
                 responder());
         loops.runAll();
+    }
+
+    @Test
+    void shouldNeedAlterToSyncALink() throws NotAuthorizedException {
+        SyncLinkRequest request = SyncLinkRequest.newBuilder().setLink("old").build();
+        allow(Access.toCluster(Operation.DESCRIBE));
+        assertThatThrownBy(() -> api.sync(caller, request, responder())).isInstanceOf(NotAuthorizedException.class);
+
+        allow(Access.toCluster(Operation.ALTER));
+        api.sync(caller, request, responder());
+        loops.runAll();
+        assertThat(responses)
+                .containsExactly(
+                        SyncLinkResponse.newBuilder().setUnfinished("not yet").build());
     }
 
     @Test

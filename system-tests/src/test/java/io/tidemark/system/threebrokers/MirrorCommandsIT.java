@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +53,8 @@ final class MirrorCommandsIT extends CommandsIT {
                 Map.of(
                         "mirror.sources.dir",
                         files.toString(),
+                        "audit.log.dir",
+                        Files.createDirectory(root.resolve("audit")).toString(),
                         "kafka.listeners",
                         KAFKA_LISTENER,
                         "offsets.topic.num.partitions",
@@ -207,6 +210,40 @@ final class MirrorCommandsIT extends CommandsIT {
                                     sourceAdmin.describeTopic("copied").join().topics())
                             .toString());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCopyTheLatestTopicsAndSettingsBeforeAPromotion() throws Exception {
+        writeFile("last", sourceAdmin);
+        source.createTopic("c-first", 1, Map.of());
+        ok("mirror create last --topics c-.*");
+        ok("mirror status last --wait 1m");
+
+        source.createTopic("c-second", 1, Map.of());
+        assertFails("mirror promote last --yes", ExitCode.REFUSED, "has got c-second", "has not fenced");
+
+        sourceAdmin
+                .alterTopic(new Wire.TopicAlteration(
+                        "c-first",
+                        new TreeMap<>(Map.of("retention.bytes", "123456789")),
+                        List.of(),
+                        Wire.Effect.APPLIED))
+                .join();
+        assertThat(ok("mirror promote last --yes")).contains("c-first", "c-second");
+        assertThat(ok("topic describe c-first -o json")).contains("123456789");
+        patiently()
+                .untilAsserted(() -> assertThat(auditedChanges())
+                        .containsPattern("link:last.*CreateTopic.*topic:c-second")
+                        .containsPattern("link:last.*ReconfigureTopic.*123456789"));
+    }
+
+    private String auditedChanges() throws IOException {
+        StringBuilder lines = new StringBuilder();
+        for (int broker = 1; broker <= 3; broker++) {
+            lines.append(Files.readString(directory.resolve("audit/audit-" + broker + "-changes.jsonl")));
+        }
+        return lines.toString();
     }
 
     private void letSourceTakeOver(String topic) throws IOException {

@@ -22,6 +22,8 @@ import io.tidemark.wire.v1.ForgetOffsetsResponse;
 import io.tidemark.wire.v1.MirrorServiceGrpc;
 import io.tidemark.wire.v1.MoveGroupRequest;
 import io.tidemark.wire.v1.MoveGroupResponse;
+import io.tidemark.wire.v1.SyncLinkRequest;
+import io.tidemark.wire.v1.SyncLinkResponse;
 
 /** {@link MirrorApis} over gRPC. */
 public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase {
@@ -78,5 +80,10 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
     @Override
     public void digestMirror(DigestMirrorRequest request, StreamObserver<DigestMirrorResponse> observer) {
         calls.serve("DigestMirror", apis.cutover()::digest, request, observer);
+    }
+
+    @Override
+    public void syncLink(SyncLinkRequest request, StreamObserver<SyncLinkResponse> observer) {
+        calls.serve("SyncLink", apis.links()::sync, request, observer);
     }
 }
