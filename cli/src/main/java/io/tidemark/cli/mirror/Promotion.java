@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ final class Promotion {
     private final MirrorSession session;
     private final String link;
     private final SortedSet<String> topics;
+    private final Set<TopicPartition> partitions;
     private final boolean isWholeLink;
     private final Optional<FenceAccess> fence;
     private final Duration limit;
@@ -52,6 +54,7 @@ final class Promotion {
         this.session = session;
         this.link = mirrors.link().name();
         this.topics = mirrors.names();
+        this.partitions = mirrors.partitions().keySet();
         this.isWholeLink = isWholeLink;
         this.fence = fence;
         this.limit = limit;
@@ -131,7 +134,7 @@ final class Promotion {
             throw session.failure(
                     ExitCode.TIMED_OUT,
                     "timed out after " + Units.seconds(limit.toSeconds()) + " of " + stage + ": " + left.get(),
-                    aftermath());
+                    CompactedTails.advice(session, link, partitions) + aftermath());
         }
     }
 

@@ -205,6 +205,25 @@ final class ComparisonTest implements Logs {
         assertThat(compare(Detail.RECORDS).compared()).isEqualTo(records);
     }
 
+    @Test
+    void shouldTellACompactedTailFromABacklogAndFromAFailure() {
+        both(batch(0, 1, "a=1"));
+        source.add(batch(1, 1, "a"));
+        LocalEnds compacted = new LocalEnds(ends(Side.MIRROR), true, List.of());
+        LogEnds there = ends(Side.SOURCE);
+        assertThat(CompactedTail.isFound(ORDERS, compacted, there, this)).isFalse();
+
+        source.batches.remove(1);
+        assertThat(CompactedTail.isFound(ORDERS, compacted, there, this)).isTrue();
+        assertThat(CompactedTail.isFound(ORDERS, compacted, compacted.ends(), this))
+                .isFalse();
+        assertThat(CompactedTail.isFound(ORDERS, new LocalEnds(compacted.ends(), false, List.of()), there, this))
+                .isFalse();
+
+        source.start = 2;
+        assertThat(CompactedTail.isFound(ORDERS, compacted, there, this)).isFalse();
+    }
+
     @Override
     public LogEnds ends(Side side) {
         Log log = side == Side.MIRROR ? mirror : source;
