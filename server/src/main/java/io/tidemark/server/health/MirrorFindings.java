@@ -17,6 +17,9 @@ public final class MirrorFindings {
     /** Longer than an election, or a restart of one broker of the source. */
     static final Duration STALLED = Duration.ofMinutes(2);
 
+    /** Longer than a new leader needs for its first response from a source that is up. */
+    static final Duration FIRST_RESPONSE = Duration.ofSeconds(3);
+
     /** All that {@link #of} returns. */
     public static final List<Finding.Kind> KINDS = List.of(
             Finding.Kind.MIRROR_STOPPED,
@@ -44,9 +47,11 @@ public final class MirrorFindings {
         found.addAll(ofTopics(
                 Finding.Kind.MIRROR_STALLED,
                 statuses,
-                each -> (each.state() == State.WAITING || each.state() == State.RESETTING)
-                        && each.age().compareTo(STALLED) > 0,
-                first -> "is over " + STALLED.toMinutes() + " minutes behind, and waits: " + first.reason()));
+                MirrorFindings::isStalled,
+                first -> (isBehind(first)
+                                ? "is over " + STALLED.toMinutes() + " minutes behind"
+                                : "has copied nothing under its new leader")
+                        + ", and waits: " + first.reason()));
         found.addAll(ofLinks(
                 Finding.Kind.MIRROR_PROBLEM,
                 problems,
@@ -58,6 +63,18 @@ public final class MirrorFindings {
                 MirrorFindings::isAboutUse,
                 "has promoted topics or moved groups that clients still change at the source"));
         return found;
+    }
+
+    /** A new leader counts the age from its election, which must not end the finding while the source stays unreachable. */
+    private static boolean isStalled(MirrorStatus status) {
+        boolean lacksResponse = status.sourceEndOffset() < 0 && status.age().compareTo(FIRST_RESPONSE) > 0;
+        return status.state() == State.WAITING
+                ? isBehind(status) || lacksResponse
+                : status.state() == State.RESETTING && isBehind(status);
+    }
+
+    private static boolean isBehind(MirrorStatus status) {
+        return status.age().compareTo(STALLED) > 0;
     }
 
     private static boolean isAboutUse(LinkProblems.Problem problem) {

@@ -31,6 +31,23 @@ final class MirrorFindingsTest {
     }
 
     @Test
+    void shouldFindAStallAgainSoonAfterAnElection() {
+        assertThat(afterElection(State.WAITING, MirrorFindings.FIRST_RESPONSE)).isEmpty();
+        assertThat(afterElection(State.PAUSED, LONG)).isEmpty();
+        assertThat(afterElection(State.WAITING, MirrorFindings.FIRST_RESPONSE.plusMillis(1)))
+                .extracting(Finding::kind, Finding::text)
+                .containsExactly(
+                        tuple(
+                                Finding.Kind.MIRROR_STALLED,
+                                "the mirror a/0 has copied nothing under its new leader, and waits: why; see tidemark mirror status old"));
+    }
+
+    private static List<Finding> afterElection(State state, Duration age) {
+        return MirrorFindings.of(
+                List.of(new MirrorStatus(new TopicPartition("a", 0), "old", state, "why", 0, -1, age, 0)), List.of());
+    }
+
+    @Test
     void shouldReportEachTopicOnce() {
         List<Finding> found = MirrorFindings.of(
                 List.of(
