@@ -72,6 +72,20 @@ final class OutputTest {
     }
 
     @Test
+    void shouldKeepAllDigitsOfAProducerId() {
+        for (Output.Format format : List.of(Output.Format.table, Output.Format.json, Output.Format.yaml)) {
+            // given
+            out.getBuffer().setLength(0);
+
+            // when
+            output(format).list(LISTING, List.of(new Thing("a", (1L << 62) + 1)));
+
+            // then
+            assertThat(out.toString()).as("%s", format).contains("4611686018427387905");
+        }
+    }
+
+    @Test
     void shouldWriteEachAsALineOfJson() {
         // when
         output(Output.Format.jsonl).list(LISTING, THINGS);
