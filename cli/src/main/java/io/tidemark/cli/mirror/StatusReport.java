@@ -19,6 +19,9 @@ final class StatusReport {
     /** An unreachable source troubles all its partitions in the same way. */
     static final int MAX_TROUBLED = 20;
 
+    /** A longer subject would widen every row, so only the last column has all of it. */
+    private static final int MAX_SUBJECT = 60;
+
     private static final Listing<LinkSurvey.Link> LINKS =
             Listing.of(StatusReport::json, each -> each.link().name());
     private static final Listing<TopicRow> TOPICS = Listing.<TopicRow>of(StatusReport::json, TopicRow::name)
@@ -41,8 +44,8 @@ final class StatusReport {
             .text("REASON", PartitionRow::reason);
     private static final Listing<Problem> PROBLEMS = Listing.<Problem>of(StatusReport::json, Problem::subject)
             .text("PROBLEM", Problem::kind)
-            .text("SUBJECT", Problem::subject)
-            .text("DETAILS", Problem::message);
+            .text("SUBJECT", row -> isWide(row) ? row.subject().substring(0, MAX_SUBJECT) + "..." : row.subject())
+            .text("DETAILS", row -> isWide(row) ? row.subject() + ": " + row.message() : row.message());
 
     private StatusReport() {}
 
@@ -102,6 +105,10 @@ final class StatusReport {
             out.remark("");
             out.list(listing, rows);
         }
+    }
+
+    private static boolean isWide(Problem problem) {
+        return problem.subject().length() > MAX_SUBJECT;
     }
 
     private static String state(TopicRow topic) {

@@ -47,6 +47,14 @@ final class StatusReportTest {
     }
 
     @Test
+    void shouldMoveALongSubjectToTheLastColumn() {
+        link.problem("group", "g".repeat(500), "too long");
+
+        assertThat(print(Output.Format.table, false))
+                .contains("group " + "g".repeat(60) + "... " + "g".repeat(500) + ": too long");
+    }
+
+    @Test
     void shouldShowNoLagThatItDoesNotKnow() {
         // Broker 1 still takes itself for the leader of the second partition.
         link.reported("orders", 1, "", 0, 5, 1)
