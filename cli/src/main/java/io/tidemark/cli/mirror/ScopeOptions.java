@@ -45,6 +45,7 @@ final class ScopeOptions {
 
     /** The scope with these options and topics added. A pattern of topics takes back an equal exclusion. */
     Scope addedTo(Scope base, List<String> topics) {
+        Stream.concat(topics.stream(), excluded.stream()).forEach(ScopeOptions::refuseList);
         SortedMap<String, String> names = new TreeMap<>(base.principals());
         for (String pair : principals) {
             // A certificate's subject has equals signs.
@@ -68,6 +69,16 @@ final class ScopeOptions {
                 names,
                 base.replicationFactor(),
                 settings);
+    }
+
+    /** MirrorMaker takes such a list. Here it would match nothing, and an exclusion would fail silently. */
+    private static void refuseList(String pattern) {
+        if (pattern.replaceAll("\\{[0-9,]*}|\\[[^\\]]*]", "").contains(",")) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "the pattern \"" + pattern + "\" has a comma, which no topic's name has",
+                    "separate names with |, or repeat the option");
+        }
     }
 
     private static List<String> union(List<String> first, List<String> second) {

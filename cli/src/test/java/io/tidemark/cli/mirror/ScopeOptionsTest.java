@@ -34,6 +34,18 @@ final class ScopeOptionsTest {
     }
 
     @Test
+    void shouldRefuseAListOfTopicsWithCommas() {
+        assertThatThrownBy(() -> options().addedTo(Scope.of("a"), List.of("b,c|d")))
+                .hasMessageContaining("comma");
+        assertThatThrownBy(() -> options("--exclude", "b,c").addedTo(Scope.of("a"), List.of()))
+                .hasMessageContaining("comma");
+        assertThat(options("--groups", "b,c")
+                        .addedTo(Scope.of("a"), List.of("[b,c]"))
+                        .groups())
+                .contains("b,c");
+    }
+
+    @Test
     void shouldTakeBackAnExclusion() {
         Scope narrow = options("--exclude", "x", "--exclude", "y").addedTo(Scope.of(".*"), List.of());
 
