@@ -131,8 +131,8 @@ final class MirrorPromote implements Callable<Integer> {
                 .sentence(
                         json,
                         name,
-                        (dryRun.isAsked() ? "would lift" : "lifted") + " the fence of " + LinkTopics.some(topics)
-                                + " at the source");
+                        (dryRun.isAsked() ? "would leave no fence" : "no fence is left") + " on "
+                                + LinkTopics.some(topics) + " at the source");
         return ExitCode.OK;
     }
 

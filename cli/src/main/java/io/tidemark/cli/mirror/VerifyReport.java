@@ -46,6 +46,9 @@ record VerifyReport(String link, boolean deep, List<Result> results) {
                 .forEach(row -> out.note("warning: " + row.partition() + ": " + row.undecidedKeys()
                         + " of the source's keys have no value here; they may have been deleted since the switch"));
         problems.stream().limit(SHOWN).forEach(out::note);
+        if (!problems.isEmpty()) {
+            out.note("repeat the command; a slow source or a very large batch needs a longer --timeout");
+        }
         out.remark(
                 "partitions: " + results.size() + ", differences: " + differences + ", incomplete: " + problems.size());
         if (differences > 0) {

@@ -76,8 +76,8 @@ public final class SourceCheck {
                 part(new TransactionCheck(inspection).run(), Area.TRANSACTIONS));
         return all.applyToEither(deadline, ended -> {
             Findings findings = inspection.findings();
-            unfinished.forEach(
-                    area -> findings.add(Verdict.UNKNOWN, area, "the check's time was over; give it a longer timeout"));
+            unfinished.forEach(area ->
+                    findings.add(Verdict.UNKNOWN, area, "the check's time was over; give it a longer --timeout"));
             MirrorCheck.Estimate estimate = new Forecast(inspection, topics.kept(), logs).judge();
             return new MirrorCheck(
                     inspection.metadata().clusterId(),

@@ -222,6 +222,7 @@ final class MirrorCommandsIT extends CommandsIT {
 
         source.createTopic("c-second", 1, Map.of());
         assertFails("mirror promote last --yes", ExitCode.REFUSED, "has got c-second", "has not fenced");
+        assertThat(ok("mirror promote last --abort")).contains("no fence is left");
 
         sourceAdmin
                 .alterTopic(new Wire.TopicAlteration(
