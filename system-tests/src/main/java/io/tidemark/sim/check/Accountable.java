@@ -77,9 +77,10 @@ final class Accountable {
             this.members = members;
         }
 
-        /** A mirror's placeholder has no record that could contradict what is written in its place. */
-        private boolean isLostGapFor(BatchMark other) {
-            return excused && isCopied && batch.records().isEmpty() && batch.epoch() != other.epoch();
+        /** A batch that was compacted before it was copied may have no record that contradicts what is written in its place. */
+        private boolean isLostFor(BatchMark other) {
+            boolean isOtherBatch = batch.records().isEmpty() || !other.records().isEmpty();
+            return excused && isCopied && isOtherBatch && batch.epoch() != other.epoch();
         }
     }
 
@@ -101,7 +102,7 @@ final class Accountable {
             return Optional.empty();
         }
         List<Entry> there = overlapping(batch);
-        if (there.stream().anyMatch(entry -> agree(entry.batch, batch) && !entry.isLostGapFor(batch))) {
+        if (there.stream().anyMatch(entry -> agree(entry.batch, batch) && !entry.isLostFor(batch))) {
             return Optional.empty();
         }
         Optional<Entry> standing =
