@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.model.TxnMarker;
 import io.tidemark.replication.partition.Partition;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Of the last line: cleaning never removes the latest record of a key, however far each replica is with it, but for tombstones, which
  * stand for nothing. A key whose latest record is a tombstone and one that is not there are therefore the same. Records of transactions
- * are left out of that line, since the latest one may be aborted. Pure.
+ * are left out of that line, since the latest one may be aborted; so are the earlier records that a committed one supersedes. Pure.
  */
 public final class ReplicaComparison {
     private final Cleanup cleanup;
@@ -103,6 +106,14 @@ public final class ReplicaComparison {
         }
         SortedMap<String, Stored> latest = latest(mine);
         SortedMap<String, Stored> latestThere = latest(theirs);
+        for (RecordMark committed : Stream.of(one, other)
+                .flatMap(ReplicaComparison::committedInTransactions)
+                .toList()) {
+            Predicate<Stored> isSuperseded = each ->
+                    each.record.offset() < committed.offset() && Objects.equals(each.record.key(), committed.key());
+            latest.values().removeIf(isSuperseded);
+            latestThere.values().removeIf(isSuperseded);
+        }
         for (String key : latest.keySet()) {
             if (!Objects.equals(latest.get(key), latestThere.get(key))) {
                 return Optional.of("latest of key " + key + ": " + text(one, latest.get(key)) + ", "
@@ -116,6 +127,27 @@ public final class ReplicaComparison {
             }
         }
         return Optional.empty();
+    }
+
+    private static Stream<RecordMark> committedInTransactions(Replica replica) {
+        SortedMap<Long, List<RecordMark>> open = new TreeMap<>();
+        List<RecordMark> committed = new ArrayList<>();
+        for (BatchMark batch : replica.batches()) {
+            TxnMark transaction = batch.transaction();
+            if (transaction == null) {
+                continue;
+            }
+            List<RecordMark> records =
+                    open.computeIfAbsent(transaction.producer().id(), id -> new ArrayList<>());
+            TxnMarker marker = transaction.marker();
+            if (marker == null) {
+                records.addAll(batch.records());
+            } else {
+                committed.addAll(marker.commit() ? records : List.of());
+                records.clear();
+            }
+        }
+        return committed.stream();
     }
 
     private record Stored(int epoch, RecordMark record, boolean isTransactional) {}
