@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Where {@code build-tools/kafka-clients.sh} puts the clients. A missing one skips a test, or fails it in CI. */
@@ -65,6 +66,17 @@ public final class Clients {
                 mainClass));
         command.addAll(List.of(arguments));
         return command;
+    }
+
+    /** The settings with which a Java client logs in. */
+    public static Map<String, Object> login(String mechanism, String user, String password) {
+        String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
+        return Map.of(
+                "sasl.mechanism",
+                mechanism,
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.%s required username=\"%s\" password=\"%s\";"
+                        .formatted(module, user, password));
     }
 
     /** The directory of the module kafkajs. */

@@ -1,6 +1,7 @@
 package io.tidemark.kafkatests;
 
 import io.tidemark.certificates.TestAuthority;
+import io.tidemark.cli.dev.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 
-/** One Tidemark broker with mutual TLS and ACLs, whose Kafka listener offers every mechanism over SASL_SSL. Its super user is {@code admin}. */
+/** Tidemark with mutual TLS and ACLs, whose Kafka listeners offer every mechanism over SASL_SSL. Its super user is {@code admin}. */
 public final class SecuredCluster implements Cluster {
     public static final String ADMIN_PASSWORD = "root-of-all-rights";
     public static final String ZOOKEEPER_PASSWORD = "open-sesame";
@@ -22,34 +23,32 @@ public final class SecuredCluster implements Cluster {
     private final TidemarkCluster cluster;
 
     public SecuredCluster(Path directory) throws IOException {
+        this(directory, 1, Map.of());
+    }
+
+    public SecuredCluster(Path directory, int brokers, Map<String, String> overrides) throws IOException {
         this.directory = directory;
         authority = TestAuthority.in(directory.resolve("tls"));
         adminCertificate = authority.client("admin");
         digest = Files.writeString(directory.resolve("digest"), "tidemark:" + ZOOKEEPER_PASSWORD);
-        cluster = new TidemarkCluster(
-                directory.resolve("cluster"),
-                1,
-                Map.of(
-                        "tls.cert.file",
-                        authority.broker(1).toString(),
-                        "tls.ca.file",
-                        authority.ca().toString(),
-                        "zookeeper.digest.file",
-                        digest.toString(),
-                        "offsets.topic.num.partitions",
-                        "1",
-                        "transaction.state.log.num.partitions",
-                        "1",
-                        "group.initial.rebalance.delay.ms",
-                        "0",
-                        "acl.enable",
-                        "true",
-                        "acl.super.users",
-                        "admin",
-                        "kafka.security.protocol",
-                        "SASL_SSL",
-                        "sasl.enabled.mechanisms",
-                        "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"));
+        for (int id = 1; id <= brokers; id++) {
+            authority.broker(id);
+        }
+        Map<String, String> settings = new HashMap<>();
+        settings.put(
+                "tls.cert.file",
+                authority.directory().resolve("broker-{id}.pem").toString());
+        settings.put("tls.ca.file", authority.ca().toString());
+        settings.put("zookeeper.digest.file", digest.toString());
+        settings.put("offsets.topic.num.partitions", "1");
+        settings.put("transaction.state.log.num.partitions", "1");
+        settings.put("group.initial.rebalance.delay.ms", "0");
+        settings.put("acl.enable", "true");
+        settings.put("acl.super.users", "admin");
+        settings.put("kafka.security.protocol", "SASL_SSL");
+        settings.put("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
+        settings.putAll(overrides);
+        cluster = new TidemarkCluster(directory.resolve("cluster"), brokers, settings);
         try {
             tidemark("user create admin --password-stdin", ADMIN_PASSWORD).succeeded();
         } catch (AssertionError e) {
@@ -60,6 +59,11 @@ public final class SecuredCluster implements Cluster {
 
     public TestAuthority authority() {
         return authority;
+    }
+
+    /** To stop or kill brokers. */
+    public LocalCluster local() {
+        return cluster.local();
     }
 
     @Override
@@ -88,22 +92,20 @@ public final class SecuredCluster implements Cluster {
 
     /** The settings of a Java client with a password. */
     public Map<String, Object> sasl(String mechanism, String user, String password) {
-        String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
         Map<String, Object> settings = tls();
         settings.put("security.protocol", "SASL_SSL");
-        settings.put("sasl.mechanism", mechanism);
-        settings.put(
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.%s required username=\"%s\" password=\"%s\";"
-                        .formatted(module, user, password));
+        settings.putAll(Clients.login(mechanism, user, password));
         return settings;
     }
 
     /** Runs a {@code tidemark} command as the super user. Spaces separate its words. */
     public Program tidemark(String words, String input) {
-        return run(
-                words,
-                input,
+        return run(words, input, connection().toArray(String[]::new));
+    }
+
+    /** The options with which a command reaches this cluster as the super user. */
+    public List<String> connection() {
+        return List.of(
                 "-b",
                 cluster.local().bootstrap(),
                 "--tls-ca",
@@ -122,7 +124,7 @@ public final class SecuredCluster implements Cluster {
                 .succeeded();
     }
 
-    /** Restarts the broker with another {@code kafka.security.protocol}. */
+    /** Restarts broker 1 with another {@code kafka.security.protocol}. */
     public void restartWith(String protocol) throws IOException {
         Files.writeString(
                 brokerFile(),

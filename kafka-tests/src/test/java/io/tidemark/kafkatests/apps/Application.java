@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /** Processes that share the work of carrying numbers from an input to an output. */
-abstract class Application implements AutoCloseable {
+public abstract class Application implements AutoCloseable {
     /** Names the jars that include Streams. */
     static final String VERSION = "apps-" + Clients.NEWEST;
 
@@ -50,7 +50,7 @@ abstract class Application implements AutoCloseable {
     /** The numbers in the output, with their duplicates. */
     abstract List<Integer> output() throws IOException;
 
-    final void startInstance() throws IOException {
+    public final void startInstance() throws IOException {
         Path home = Files.createDirectory(directory.resolve("instance-" + ++started));
         List<String> command = command(started, home);
         // RocksDB unpacks its library into the temporary directory, and a killed process leaves it there.

@@ -14,7 +14,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,21 +67,20 @@ final class StreamsAndConnectIT {
 
     @Test
     void shouldKeepTheStateOfStreamsThroughKills() throws Exception {
+        StreamsApplication.createTopics(admin, "collect");
         try (var streams = new StreamsApplication(directory, admin, cluster.bootstrap(), "collect", false)) {
             streams.startInstance();
 
             killAndCheck(streams, 0);
             killAndCheck(streams, 1);
 
-            until(
-                    "Streams purges its repartition topic",
-                    () -> !streams.offsets(streams.repartition, OffsetSpec.earliest())
-                            .containsValue(0L));
+            until("Streams purges its repartition topic", streams::hasPurged);
         }
     }
 
     @Test
     void shouldProcessEachNumberExactlyOnceThroughKills() throws Exception {
+        StreamsApplication.createTopics(admin, "exact");
         try (var streams = new StreamsApplication(directory, admin, cluster.bootstrap(), "exact", true)) {
             streams.startInstance();
 

@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ClassicGroupDescription;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -19,14 +21,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Instances of {@code apps/Collect.java}. They share no state directory, so a task that moves is restored from its changelog. */
-final class StreamsApplication extends Application {
-    final String repartition;
+public final class StreamsApplication extends Application {
+    /** Of all records, so that they fall into one window. */
+    private static final long TIMESTAMP = System.currentTimeMillis();
+
+    private final String repartition;
     private final String group;
     private final TopicPartition output;
     private final boolean exactlyOnce;
-
-    /** Of all records, so that they fall into one window. */
-    private final long timestamp = System.currentTimeMillis();
 
     private final Map<String, String> latestLists = new HashMap<>();
     private final String bootstrap;
@@ -34,8 +36,8 @@ final class StreamsApplication extends Application {
     private final KafkaConsumer<String, String> consumer;
     private int sent;
 
-    /** @param group the application's id */
-    StreamsApplication(Path directory, Admin admin, String bootstrap, String group, boolean exactlyOnce)
+    /** @param group the application's id, for which {@link #createTopics} was called */
+    public StreamsApplication(Path directory, Admin admin, String bootstrap, String group, boolean exactlyOnce)
             throws Exception {
         super(directory.resolve(group), admin);
         this.bootstrap = bootstrap;
@@ -43,7 +45,6 @@ final class StreamsApplication extends Application {
         this.exactlyOnce = exactlyOnce;
         repartition = group + "-lists-repartition";
         output = new TopicPartition(group + ".lists", 0);
-        createTopics(admin, group);
         producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
         consumer = new KafkaConsumer<>(
@@ -54,9 +55,11 @@ final class StreamsApplication extends Application {
         consumer.seek(output, 0);
     }
 
-    static void createTopics(Admin admin, String id) throws Exception {
-        admin.createTopics(
-                        List.of(new NewTopic(id + ".numbers", 4, (short) 3), new NewTopic(id + ".lists", 1, (short) 3)))
+    /** With the cluster's default replication factor. */
+    public static void createTopics(Admin admin, String id) throws Exception {
+        admin.createTopics(List.of(
+                        new NewTopic(id + ".numbers", Optional.of(4), Optional.empty()),
+                        new NewTopic(id + ".lists", Optional.of(1), Optional.empty())))
                 .all()
                 .get();
     }
@@ -106,14 +109,19 @@ final class StreamsApplication extends Application {
     }
 
     @Override
-    void send(int number) {
+    public void send(int number) {
         sent++;
-        producer.send(new ProducerRecord<>(group + ".numbers", null, timestamp, "" + number, "" + number));
+        producer.send(new ProducerRecord<>(group + ".numbers", null, TIMESTAMP, "" + number, "" + number));
+    }
+
+    /** Returns when all that was sent is in the input topic. */
+    public void flush() {
+        producer.flush();
     }
 
     @Override
     boolean committed() throws Exception {
-        producer.flush();
+        flush();
         // A group's offset need not pass the marker that ends a partition. But the output is committed together with
         // the offsets.
         return consumed(group, group + ".numbers")
@@ -121,7 +129,7 @@ final class StreamsApplication extends Application {
     }
 
     @Override
-    List<Integer> output() {
+    public List<Integer> output() {
         long end = consumer.endOffsets(List.of(output)).get(output);
         while (consumer.position(output) < end) {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> latestLists.put(record.key(), record.value()));
@@ -130,6 +138,11 @@ final class StreamsApplication extends Application {
                 .flatMap(list -> Stream.of(list.split(" ")))
                 .map(Integer::valueOf)
                 .toList();
+    }
+
+    /** Whether each partition of the repartition topic has lost its first records. */
+    public boolean hasPurged() throws Exception {
+        return !offsets(repartition, OffsetSpec.earliest()).containsValue(0L);
     }
 
     @Override

@@ -28,7 +28,13 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** The members of one group. They read committed records from the earliest offset, and commit automatically. */
 final class Readers implements AutoCloseable {
-    private static final String PYTHON = "/usr/bin/python3";
+    /** Names a Python whose confluent-kafka has a later librdkafka than Debian's 2.0.2. */
+    private static final String LATER_PYTHON = System.getProperty("tidemark.librdkafka.python");
+
+    /** Kafka 4 refuses the SCRAM of librdkafka 2.0.2. */
+    static final String LIBRDKAFKA_MECHANISM = LATER_PYTHON == null ? "PLAIN" : "SCRAM-SHA-512";
+
+    private static final String PYTHON = LATER_PYTHON == null ? "/usr/bin/python3" : LATER_PYTHON;
     private static final Duration POLL = Duration.ofMillis(200);
 
     enum Library {
