@@ -4,6 +4,7 @@ import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.log.Log;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
@@ -408,7 +409,14 @@ public final class RunChecks {
         if (disasters.isPending(brokerId) || !disasters.since(brokerId, states.began(partition, leaderEpoch))) {
             return false;
         }
-        return mirror == null || !mirror.holds(batch);
+        return mirror == null || lacks(mirror, batch);
+    }
+
+    /** A mirror commits placeholders, which have no record that a shorter log could be seen to lack. */
+    private boolean lacks(ReplicaMirror replica, BatchMark batch) {
+        PartitionState state = states.recorded(replica.partition());
+        boolean hasCopies = state != null && state.mirror().mode() != MirrorState.Mode.NONE;
+        return !replica.holds(batch) || (hasCopies && batch.records().isEmpty() && batch.lastOffset() >= replica.end());
     }
 
     private void onStart(int brokerId) {
@@ -420,7 +428,7 @@ public final class RunChecks {
             disasters.settled(brokerId);
             accountable.forEach((partition, each) -> {
                 ReplicaMirror mirror = mirrors.of(partition, brokerId);
-                each.destroyed(brokerId, batch -> mirror == null || mirror.hasNoEpoch() || !mirror.holds(batch));
+                each.destroyed(brokerId, batch -> mirror == null || mirror.hasNoEpoch() || lacks(mirror, batch));
             });
         }
     }

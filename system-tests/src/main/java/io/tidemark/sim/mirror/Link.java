@@ -1,5 +1,6 @@
 package io.tidemark.sim.mirror;
 
+import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
@@ -13,6 +14,7 @@ import io.tidemark.sim.check.RecordMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** One direction of copying: a cluster, its source, and the checks of the partitions that are mirrors. */
 final class Link {
@@ -74,12 +76,16 @@ final class Link {
         return logs.stream().anyMatch(CopiedLog::wasSwitched);
     }
 
-    /** Whether the source's topic is the one that is copied, and has more partitions. */
+    /** Whether the source's topic is known to be the one that is copied, and has more partitions. */
     boolean lacksPartitions() {
-        return logs.size() < source.histories().size()
-                && logs.stream()
-                        .allMatch(log ->
-                                log.state().sourceTopicId().equals(log.history().topicId()));
+        return logs.size() < source.histories().size() && logs.stream().allMatch(Link::knowsItsSource);
+    }
+
+    /** Without an id, a stop may mean that the topic was created anew. */
+    private static boolean knowsItsSource(CopiedLog log) {
+        UUID id = log.state().sourceTopicId();
+        return id.equals(log.history().topicId())
+                && !(id.equals(Absent.TOPIC_ID) && log.state().mode() == MirrorState.Mode.STOPPED);
     }
 
     /** A response may have said what is not true, so that any stop has a cause. */
