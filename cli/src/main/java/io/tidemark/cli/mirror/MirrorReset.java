@@ -7,6 +7,7 @@ import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.DryRun;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -46,6 +48,8 @@ import picocli.CommandLine.Parameters;
             "  tidemark mirror reset old orders --to 0 --save-dir /var/tmp"
         })
 final class MirrorReset implements Callable<Integer> {
+    private static final UUID NO_ID = new UUID(0, 0);
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -95,18 +99,41 @@ final class MirrorReset implements Callable<Integer> {
         if (chosen.isEmpty()) {
             throw TopicLookup.noPartition(session.what(), topic, Objects.requireNonNull(partition));
         }
-        Optional<UUID> newId = checkSource(session, mirror, chosen);
+        SourceEnds source = session.answer(session.admin().mirrors().cutover().sourceEnds(link, chosen));
+        Optional<UUID> newId = checkSource(session, source, mirror, chosen);
+        boolean isAnew = isAnew(source, mirror);
         List<Tail> tails = tails(session, chosen);
         SortedMap<Integer, Long> restarts = new TreeMap<>();
         chosen.keySet().forEach(each -> restarts.put(each.partition(), offset));
         restarts.keySet().removeAll(Tail.offsets(tails).keySet());
         Tail.refuseTiered(session, topic, tails);
         apply(session, tails, restarts, newId, Wire.Effect.VALIDATE_ONLY);
+        // An offset in the earlier topic would skip records of the new one.
+        Set<String> groups =
+                isAnew ? StaleOffsets.of(session, Set.of(name)).byGroup().keySet() : Set.of();
+        if (newId.filter(NO_ID::equals).isPresent()) {
+            output.output()
+                    .note(
+                            "warning: the source has no topic ids; if it has created the topic anew, delete the groups' offsets in it here");
+        }
         if (dryRun.isAsked()) {
-            return print(files.count(session, topic, tails), restarts.keySet());
+            return print(files.count(session, topic, tails), restarts.keySet(), groups);
         }
         files.requireWritable(session, tails);
-        confirm(session, tails, restarts.keySet());
+        confirm(session, tails, restarts.keySet(), groups);
+        List<Tail> saved = save(session, topic, tails, chosen);
+        if (isAnew) {
+            // First, because only the old id shows a repeated command that they are stale.
+            StaleOffsets stale = StaleOffsets.of(session, Set.of(name));
+            stale.delete(Wire.Effect.APPLIED);
+            groups = stale.byGroup().keySet();
+        }
+        apply(session, saved, restarts, newId, Wire.Effect.APPLIED);
+        return print(saved, restarts.keySet(), groups);
+    }
+
+    private List<Tail> save(
+            MirrorSession session, Metadata.Topic topic, List<Tail> tails, SortedMap<TopicPartition, Integer> chosen) {
         // The mirror may have copied more during the prompt.
         SortedMap<TopicPartition, LocalEnds> now = new Leaders(session).knownEnds(chosen);
         List<Tail> grown = tails.stream()
@@ -123,12 +150,10 @@ final class MirrorReset implements Callable<Integer> {
                             "warning: the removed records may have replaced earlier ones of their keys; run tidemark mirror verify"
                                     + " when the mirror has caught up, and reset it --to 0 if it differs");
         }
-        List<Tail> saved = files.save(session, topic, grown);
-        apply(session, saved, restarts, newId, Wire.Effect.APPLIED);
-        return print(saved, restarts.keySet());
+        return files.save(session, topic, grown);
     }
 
-    private void confirm(MirrorSession session, List<Tail> tails, Collection<Integer> restarts) {
+    private void confirm(MirrorSession session, List<Tail> tails, Collection<Integer> restarts, Set<String> groups) {
         List<String> question = new ArrayList<>();
         if (!tails.isEmpty()) {
             question.add(Tail.extent(tails) + " of " + name + " will be saved, and then removed here.");
@@ -137,13 +162,16 @@ final class MirrorReset implements Callable<Integer> {
             question.add("Partitions " + restarts + " of " + name + " end below offset " + offset
                     + ": ALL their records will be dropped, and not saved.");
         }
+        if (!groups.isEmpty()) {
+            question.add("It was created anew at the source, so the offsets of the groups "
+                    + Printable.of(LinkTopics.some(groups)) + " in it will be deleted.");
+        }
         confirmation.require(name, question, session.what());
     }
 
     /** Nothing is removed unless the mirror can go on from there. Returns the id of a topic that is to be copied from its start. */
     private Optional<UUID> checkSource(
-            MirrorSession session, LinkTopics mirror, SortedMap<TopicPartition, Integer> chosen) {
-        SourceEnds source = session.answer(session.admin().mirrors().cutover().sourceEnds(link, chosen));
+            MirrorSession session, SourceEnds source, LinkTopics mirror, SortedMap<TopicPartition, Integer> chosen) {
         for (TopicPartition each : chosen.keySet()) {
             LogEnds ends = source.partition(each);
             if (!ends.isKnown()) {
@@ -156,17 +184,21 @@ final class MirrorReset implements Callable<Integer> {
                         "choose an offset that the source has; --partition resets one partition");
             }
         }
-        SourceEnds.Topic topic = source.topic(name);
         if (offset == 0 && chosen.size() == mirror.partitions().size()) {
-            return Optional.of(topic.id());
+            return Optional.of(source.topic(name).id());
         }
-        if (!mirror.names(state -> topic.replaces(state.sourceTopicId())).isEmpty()) {
+        if (isAnew(source, mirror)) {
             throw session.failure(
                     ExitCode.REFUSED,
                     "it was created anew at the source, so none of its records here can stay",
                     "tidemark mirror reset " + link + " " + name + " --to 0");
         }
         return Optional.empty();
+    }
+
+    private boolean isAnew(SourceEnds source, LinkTopics mirror) {
+        return !mirror.names(state -> source.topic(name).replaces(state.sourceTopicId()))
+                .isEmpty();
     }
 
     /** Of the partitions that reach the offset. */
@@ -213,7 +245,7 @@ final class MirrorReset implements Callable<Integer> {
         }
     }
 
-    private int print(List<Tail> tails, Collection<Integer> restarted) {
+    private int print(List<Tail> tails, Collection<Integer> restarted, Set<String> groups) {
         JsonObject json = new JsonObject();
         json.addProperty("link", link);
         json.addProperty("dryRun", dryRun.isAsked());
@@ -221,10 +253,14 @@ final class MirrorReset implements Callable<Integer> {
         JsonArray numbers = new JsonArray();
         restarted.forEach(numbers::add);
         json.add("restartedPartitions", numbers);
+        json.add("groups", MirrorFormat.strings(groups));
         String head = (dryRun.isAsked() ? "would reset " : "reset ") + name + " to offset " + offset
                 + (restarted.isEmpty()
                         ? ""
-                        : "; partitions " + restarted + " start there, without their earlier records");
+                        : "; partitions " + restarted + " start there, without their earlier records")
+                + (groups.isEmpty()
+                        ? ""
+                        : "; the groups " + Printable.of(LinkTopics.some(groups)) + " lose their offsets in it");
         Tail.print(output.output(), json, head, tails);
         return ExitCode.OK;
     }

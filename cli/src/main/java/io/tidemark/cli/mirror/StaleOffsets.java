@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The offsets that groups have committed here in topics that become mirrors. Those of the other cluster take their place. */
+/** The offsets that groups have committed here in topics that become mirrors, or follow a new topic. Those of the other cluster take their place. */
 record StaleOffsets(MirrorSession session, SortedMap<String, List<TopicPartition>> byGroup) {
     /** Fails the command if one of them cannot be deleted. */
     static StaleOffsets of(MirrorSession session, Set<String> topics) {
