@@ -45,7 +45,8 @@ final class MirrorCheckCommand implements Callable<Integer> {
     @Option(
             names = "--topics",
             paramLabel = "REGEX",
-            description = "topics whose whole name matches; repeatable; default: those of the link, else all")
+            description =
+                    "topics whose whole name matches, beside the link's mirrors; repeatable; default: those of the link, else all")
     private List<String> topics = new ArrayList<>();
 
     @Mixin

@@ -78,7 +78,7 @@ final class MirrorMoveGroup implements Callable<Integer> {
                     outcome.message(),
                     isForced
                             ? "see tidemark mirror status " + name + ", then retry"
-                            : "retry once that is over, or accept records that are read twice with --force");
+                            : "check the group's id; retry once that is over, or accept records that are read twice with --force");
         }
         print(output.output(), outcome);
         return ExitCode.OK;

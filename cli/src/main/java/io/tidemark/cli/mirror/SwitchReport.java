@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,10 @@ record SwitchReport(LinkTopics topics, SortedMap<TopicPartition, LocalEnds> ends
         SortedSet<String> failedOver = topics.names(state -> state.mode() == MirrorState.Mode.FAILED_OVER);
         SortedSet<String> promoted = topics.names(state -> state.mode() != MirrorState.Mode.FAILED_OVER);
         List<String> lines = new ArrayList<>();
+        if (!proven.isEmpty()) {
+            promoted.retainAll(
+                    proven.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        }
         if (!promoted.isEmpty()) {
             lines.add((proven.isEmpty() ? "already promoted: " : "promoted ") + LinkTopics.some(promoted)
                     + "; restart the producers with this cluster's address");

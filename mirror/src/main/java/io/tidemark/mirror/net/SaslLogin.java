@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /** A user's login with PLAIN or SCRAM. Immutable, and not a record, which would print the password. */
 final class SaslLogin {
@@ -25,6 +26,7 @@ final class SaslLogin {
     private static final String MECHANISM = "sasl.mechanism";
     private static final String PASSWORD = "sasl.password";
     private static final String SUPPORTED = "PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512";
+    private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("=\\s*[\\u2018-\\u201f]");
 
     private final String mechanism;
     private final String user;
@@ -53,7 +55,10 @@ final class SaslLogin {
                         .orElseThrow(() -> file.invalid(
                                 JAAS, "must have the form: LoginModule required username=\"...\" password=\"...\";"))
                         .options();
-        SaslLogin login = new SaslLogin(mechanism, options, file.warning(jaas.isEmpty() ? PASSWORD : JAAS));
+        String warning = jaas.filter(TYPOGRAPHIC_QUOTE.asPredicate()).isPresent()
+                ? " (" + JAAS + " has typographic quotes, which count as part of a value)"
+                : file.warning(jaas.isEmpty() ? PASSWORD : JAAS);
+        SaslLogin login = new SaslLogin(mechanism, options, warning);
         if (login.user.isEmpty() || login.password.isEmpty()) {
             throw file.invalid(
                     JAAS,

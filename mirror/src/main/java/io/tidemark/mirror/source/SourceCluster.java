@@ -78,7 +78,10 @@ public final class SourceCluster {
     public <Q, R> CompletableFuture<R> call(SourceConnection connection, Api<Q, R> api, int maxVersion, Q request) {
         int version = Math.min(maxVersion, connection.version(api));
         return version < 0
-                ? failed(Kind.UNSUPPORTED, "the source has no usable version of " + api.name() + "; Kafka 2.4 has")
+                ? failed(
+                        Kind.UNSUPPORTED,
+                        "the source has no usable version of " + api.name()
+                                + "; it must be a broker of Kafka 2.4 or later, and not a controller")
                 : connection.call(api, version, request, timeout);
     }
 

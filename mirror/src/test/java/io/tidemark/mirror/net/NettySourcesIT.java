@@ -344,6 +344,20 @@ final class NettySourcesIT {
         assertFails(connecting, Kind.DENIED, "line 4: the value of \"sasl.password\" includes its quotes");
     }
 
+    @Test
+    void shouldPointAtTypographicQuotesInALoginThatIsRefused() throws Exception {
+        var connecting = connect(
+                LOGIN + "PLAIN\nsasl.jaas.config=PlainLoginModule required username=\u201cme\u201d password=x;");
+        Peer peer = accept();
+        peer.negotiate();
+        acceptMechanism(peer);
+        peer.respond(
+                SaslAuthenticateMessages.API,
+                new SaslAuthenticateMessages.Response(KafkaError.SASL_AUTHENTICATION_FAILED, null, new byte[0], 0));
+
+        assertFails(connecting, Kind.DENIED, "typographic quotes");
+    }
+
     private static void acceptMechanism(Peer peer) throws IOException {
         peer.respond(SaslHandshakeMessages.API, new SaslHandshakeMessages.Response(KafkaError.NONE, List.of()));
     }
