@@ -80,7 +80,7 @@ final class MirrorPromote implements Callable<Integer> {
             names = "--source-config",
             paramLabel = "FILE",
             description =
-                    "a Kafka client's properties, with which this process sets the fence; default: a broker does, as the link's user")
+                    "a Kafka client's properties, bootstrap.servers too, with which this process sets the fence; default: a broker does, as the link's user")
     private @Nullable Path sourceConfig;
 
     @Option(names = "--abort", description = "lift the fence of topics that are still mirrors; default: promote")
@@ -104,11 +104,38 @@ final class MirrorPromote implements Callable<Integer> {
         String what = (abort ? "cannot lift the fence of link " : "cannot promote link ") + name;
         return cluster.talk(admin -> {
             MirrorSession session = new MirrorSession(cluster, admin, what);
-            LinkTopics chosen = LinkTopics.of(session, name, named);
+            LinkTopics chosen = choose(session);
             try (FenceAccess fence = new FenceAccess(session, chosen.link(), sourceConfig)) {
                 return abort ? abort(session, chosen, fence) : promote(session, chosen, fence);
             }
         });
+    }
+
+    /** The whole link includes the topics that the source has just created. */
+    private LinkTopics choose(MirrorSession session) {
+        LinkTopics known = LinkTopics.of(session, name, named);
+        if (abort || !named.isEmpty()) {
+            return known;
+        }
+        SortedSet<String> lacking;
+        try {
+            lacking = Unmirrored.read(session, known.link());
+        } catch (CommandFailure e) {
+            // Finished topics are still reported without the source, and mirrors fail in their own steps.
+            output.output().note("warning: cannot list the source's topics: " + Waiting.reason(e));
+            return known;
+        }
+        if (!lacking.isEmpty() && !dryRun.isAsked() && !known.link().isPaused()) {
+            Waiting.require(session, new LastSync(session, name)::attempt);
+            lacking = Unmirrored.read(session, known.link());
+        }
+        if (!lacking.isEmpty()) {
+            throw session.failure(
+                    ExitCode.REFUSED,
+                    "the link does not mirror all of " + LinkTopics.some(lacking) + ", which the source has",
+                    "a new topic is mirrored within 30 s; else " + Unmirrored.advice(name));
+        }
+        return LinkTopics.of(session, name, named);
     }
 
     private int abort(MirrorSession session, LinkTopics chosen, FenceAccess fence) {

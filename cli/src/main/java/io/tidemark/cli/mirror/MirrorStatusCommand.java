@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "LAG counts offsets up to the source's end as it was last seen. AGE is the time since the source had nothing that is"
                     + " not committed here; it grows while the source is unreachable.",
             "Exit code 1 if a broker does not respond; the others are still shown. With --wait, 2 if a mirror is stopped or"
-                    + " paused, and 3 if the time is over."
+                    + " paused, or a topic cannot get one, and 3 if the time is over."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -85,11 +85,14 @@ final class MirrorStatusCommand implements Callable<Integer> {
         Clock clock = new SystemClock();
         long startNs = clock.monotonicNs();
         CatchUp catchUp = new CatchUp();
+        AwaitedTopics topics = new AwaitedTopics(link -> Unmirrored.read(session, link));
+        LinkSurvey survey = session.status(name);
         while (true) {
             Duration waited = Duration.ofNanos(clock.monotonicNs() - startNs);
-            LinkSurvey survey = session.status(name);
+            List<AwaitedTopics.Lack> lacks = topics.lacks(survey, waited);
+            survey = session.status(name);
             List<PartitionRow> behind = catchUp.behind(survey, waited);
-            if (behind.isEmpty()) {
+            if (behind.isEmpty() && lacks.isEmpty()) {
                 return survey;
             }
             for (PartitionRow row : behind) {
@@ -97,8 +100,15 @@ final class MirrorStatusCommand implements Callable<Integer> {
                     throw giveUp(survey, ExitCode.CHECK_FAILED, row, "will not catch up");
                 }
             }
+            for (AwaitedTopics.Lack lack : lacks) {
+                if (lack.isLasting()) {
+                    throw giveUp(survey, ExitCode.CHECK_FAILED, lack.text());
+                }
+            }
             if (waited.compareTo(limit) >= 0) {
-                throw giveUp(survey, ExitCode.TIMED_OUT, behind.get(0), "has not caught up in time");
+                throw behind.isEmpty()
+                        ? giveUp(survey, ExitCode.TIMED_OUT, lacks.get(0).text())
+                        : giveUp(survey, ExitCode.TIMED_OUT, behind.get(0), "has not caught up in time");
             }
             Pause.rest(POLL);
         }
@@ -114,8 +124,14 @@ final class MirrorStatusCommand implements Callable<Integer> {
     }
 
     private CommandFailure giveUp(LinkSurvey survey, int code, PartitionRow row, String what) {
+        return giveUp(
+                survey,
+                code,
+                PartitionName.of(row.name()) + " " + what + (row.reason().isEmpty() ? "" : ": " + row.reason()));
+    }
+
+    private CommandFailure giveUp(LinkSurvey survey, int code, String why) {
         StatusReport.print(survey, showsAll, output.output());
-        return new CommandFailure(
-                code, PartitionName.of(row.name()) + " " + what + (row.reason().isEmpty() ? "" : ": " + row.reason()));
+        return new CommandFailure(code, why);
     }
 }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** The steps of {@code mirror promote} up to the switch: catch up, copy settings and ACLs, fence, prove. Each may be repeated. Used once. */
@@ -109,13 +110,17 @@ final class Promotion {
         if (!isWholeLink) {
             return;
         }
-        SortedSet<String> added =
-                LinkTopics.of(session, link, List.of()).mirrors().names();
+        SortedSet<String> added = new TreeSet<>();
+        await("listing the source's topics", () -> {
+            added.addAll(Unmirrored.read(session, session.link(link)));
+            added.addAll(LinkTopics.of(session, link, List.of()).mirrors().names());
+            return List.of();
+        });
         added.removeAll(topics);
         if (!added.isEmpty()) {
             throw session.failure(
                     ExitCode.REFUSED,
-                    "the link has got " + LinkTopics.some(added) + " from the source since the command began",
+                    "the source has " + LinkTopics.some(added) + " too, which this command would leave behind",
                     aftermath());
         }
     }

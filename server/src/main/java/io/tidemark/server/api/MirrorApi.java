@@ -37,8 +37,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lets operators inspect links and their sources. {@link #describe} needs DESCRIBE on the cluster, the other calls ALTER. A
- * topic or a group is left out without DESCRIBE on it.
+ * Lets operators inspect links and their sources. {@link #describe}, and {@link #describeSource} with a link's own scope, need
+ * DESCRIBE on the cluster, and the rest ALTER. A topic or a group is left out without DESCRIBE on it.
  */
 public final class MirrorApi {
     /** Descriptions that run or wait for their thread; those beyond are refused. */
@@ -103,7 +103,12 @@ public final class MirrorApi {
     public void describeSource(
             Caller caller, DescribeSourceRequest request, Responder<DescribeSourceResponse> responder)
             throws NotAuthorizedException {
-        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALTER)));
+        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.DESCRIBE)));
+        // The topics in a link's own scope are shown anyway, as its mirrors or its problems.
+        MirrorLink link = view.get().links().get(request.getName());
+        if (link == null || !MirrorLinkMapper.toWire(link.scope()).equals(request.getScope())) {
+            NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALTER)));
+        }
         sourceCalls.run(request.getName(), responder, DescribeSourceResponse.getDefaultInstance(), (source, loop) -> {
             LinkScope scope = LinkScope.of(MirrorLinkMapper.fromWire(request.getScope()));
             return source.metadata(null).thenApply(metadata -> MirrorMapper.toWire(inScope(caller, scope, metadata)));

@@ -50,6 +50,7 @@ final class MirrorApiTest {
     private final List<CompletableFuture<SourceConnection>> connects = new ArrayList<>();
     private final List<MirrorStatus> statuses =
             List.of(status("old", "open"), status("old", "secret"), status("other", "open2"));
+    private final TreeMap<String, MirrorLink> links = new TreeMap<>();
     private final LinkProblems problems = new LinkProblems();
     private final Caller caller =
             Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
@@ -63,12 +64,18 @@ final class MirrorApiTest {
             Duration.ofSeconds(30));
     private final MirrorApi api = new MirrorApi(
             1,
-            () -> ClusterView.EMPTY,
+            this::view,
             () -> statuses,
             problems,
             calls,
             link -> CompletableFuture.completedFuture(Optional.of("not yet")),
             Runnable::run);
+
+    private ClusterView view() {
+        ClusterView none = ClusterView.EMPTY;
+        return new ClusterView(
+                -1, -1, none.brokers(), none.topics(), none.policy(), none.topicNames(), none.format(), links);
+    }
 
     private static MirrorStatus status(String link, String topic) {
         return new MirrorStatus(
@@ -108,6 +115,17 @@ final class MirrorApiTest {
                         .build(),
                 responder());
         loops.runAll();
+    }
+
+    @Test
+    void shouldListASourceWithDescribeOnlyInTheScopeOfItsLink() throws NotAuthorizedException {
+        links.put("old", new MirrorLink("old", "source", MirrorLink.Scope.of("a.*"), 0, false));
+        assertThatThrownBy(() -> askSource(caller, "a.*")).isInstanceOf(NotAuthorizedException.class);
+        allow(Access.toCluster(Operation.DESCRIBE));
+        assertThatThrownBy(() -> askSource(caller, ".*")).isInstanceOf(NotAuthorizedException.class);
+
+        askSource(caller, "a.*");
+        assertThat(connects).hasSize(1);
     }
 
     @Test

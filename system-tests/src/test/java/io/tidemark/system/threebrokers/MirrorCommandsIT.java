@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.group.CommittedOffset;
 import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
@@ -128,8 +129,11 @@ final class MirrorCommandsIT extends CommandsIT {
         assertFails("mirror status old", ExitCode.FAILED, "no link of that name");
         assertThat(ok(create)).contains("created link old", "the topics exist");
 
-        assertThat(ok("mirror status old --wait 30s -o json"))
-                .contains("\"highWatermark\":1,\"sourceEndOffset\":1,\"lagOffsets\":0");
+        assertFails("mirror status old --wait 30s", ExitCode.CHECK_FAILED, "does not mirror all of a-taken");
+        assertFails("mirror promote old --yes", ExitCode.REFUSED, "does not mirror all of a-taken", "--exclude");
+        patiently()
+                .untilAsserted(() -> assertThat(ok("mirror status old -o json"))
+                        .contains("\"highWatermark\":1,\"sourceEndOffset\":1,\"lagOffsets\":0"));
         assertThat(ok(create + " -o json")).contains("\"changed\":false", "already-linked");
         assertFails("mirror create old --topics other", ExitCode.FAILED, "exists with other settings");
         assertThat(ok("mirror add old --topics later")).contains("later").doesNotContain("a-orders");
@@ -221,7 +225,6 @@ final class MirrorCommandsIT extends CommandsIT {
         ok("mirror status last --wait 1m");
 
         source.createTopic("c-second", 1, Map.of());
-        assertFails("mirror promote last --yes", ExitCode.REFUSED, "has got c-second", "has not fenced");
         assertThat(ok("mirror promote last --abort")).contains("no fence is left");
 
         sourceAdmin
@@ -237,6 +240,39 @@ final class MirrorCommandsIT extends CommandsIT {
                 .untilAsserted(() -> assertThat(auditedChanges())
                         .containsPattern("link:last.*CreateTopic.*topic:c-second")
                         .containsPattern("link:last.*ReconfigureTopic.*123456789"));
+
+        ok("topic create c-taken");
+        source.createTopic("c-taken", 1, Map.of());
+        assertFails("mirror delete last --yes", ExitCode.REFUSED, "has not copied c-taken");
+        ok("mirror add last --exclude c-taken");
+        patiently().untilAsserted(() -> ok("mirror delete last --yes"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldDeleteTheOffsetsInATopicThatWasCreatedAnew() throws Exception {
+        writeFile("anew", sourceAdmin);
+        source.createTopic("d", 1, Map.of());
+        writeAtSource("d");
+        TopicPartition partition = new TopicPartition("d", 0);
+        for (String group : List.of("d-copied", "d-moved")) {
+            sourceAdmin
+                    .groups()
+                    .alterOffsets(group, new TreeMap<>(Map.of(partition, CommittedOffset.of("", 1, -1))))
+                    .join();
+        }
+        ok("mirror create anew --topics d --groups d-.*");
+        ok("mirror status anew --wait 1m");
+        patiently().untilAsserted(() -> ok("mirror move-group anew d-moved --yes"));
+        patiently().until(() -> !admin.groups().offsets("d-copied").get().isEmpty());
+        sourceAdmin.deleteTopic("d").join();
+        patiently().ignoreExceptions().untilAsserted(() -> source.createTopic("d", 1, Map.of()));
+
+        assertThat(ok("mirror reset anew d --to 0 --yes --save-dir " + directory))
+                .contains("d-copied, d-moved lose");
+
+        assertThat(admin.groups().offsets("d-copied").join()).isEmpty();
+        assertThat(admin.groups().offsets("d-moved").join()).isEmpty();
     }
 
     private String auditedChanges() throws IOException {
