@@ -175,7 +175,11 @@ final class MirrorReverse implements Callable<Integer> {
                     .distinct()
                     .forEach(file -> shown.step("saved " + file));
             offsets = StaleOffsets.of(session, tails.keySet());
-            offsets.delete(Wire.Effect.APPLIED);
+            // A group that has moved with other topics of the link is copied again only if the last step finds these
+            // offsets.
+            if (hasOnly(session, tails.keySet())) {
+                offsets.delete(Wire.Effect.APPLIED);
+            }
             fence.requireUnchanged(removed);
             tails.forEach((topic, each) -> SwitchReport.apply(
                     session, plan.change(name, topic, each), "repeat the command, and keep the files of both runs"));
@@ -183,6 +187,12 @@ final class MirrorReverse implements Callable<Integer> {
         widenScope(session, plan);
         StaleOffsets.forget(session, name, plan.sourceIds().keySet(), output.output());
         return print(plan, removed, offsets.byGroup().keySet());
+    }
+
+    /** Whether the link has no other topics. */
+    private boolean hasOnly(MirrorSession session, Set<String> topics) {
+        return session.answer(session.admin().mirrors().describe(name)).partitions().keySet().stream()
+                .allMatch(partition -> topics.contains(partition.topic()));
     }
 
     private MirrorChange newLink(ReversePlan plan) {
