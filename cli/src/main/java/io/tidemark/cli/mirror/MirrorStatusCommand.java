@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "LAG counts offsets up to the source's end as it was last seen. AGE is the time since the source had nothing that is"
                     + " not committed here; it grows while the source is unreachable.",
             "Exit code 1 if a broker does not respond; the others are still shown. With --wait, 2 if a mirror is stopped or"
-                    + " paused, or a topic cannot get one, and 3 if the time is over."
+                    + " paused, a topic cannot get one, or the named link has none, and 3 if the time is over."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -93,6 +93,13 @@ final class MirrorStatusCommand implements Callable<Integer> {
             survey = session.status(name);
             List<PartitionRow> behind = catchUp.behind(survey, waited);
             if (behind.isEmpty() && lacks.isEmpty()) {
+                if (!name.isEmpty()
+                        && survey.links().stream()
+                                .flatMap(LinkSurvey.Link::partitions)
+                                .noneMatch(row -> row.agreed().isMirror())) {
+                    throw giveUp(
+                            survey, ExitCode.CHECK_FAILED, "link " + name + " has no mirrors, so it copies no records");
+                }
                 return survey;
             }
             for (PartitionRow row : behind) {

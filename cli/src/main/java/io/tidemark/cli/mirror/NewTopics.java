@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The topics that {@code create} or {@code add} brings into a link. The controller's broker creates them, some time after the change.
@@ -32,6 +31,7 @@ record NewTopics(String link, List<Row> rows, int hidden) {
     enum Action {
         COPY("copy"),
         ALREADY_LINKED("none: the link has it already"),
+        SWITCHED("not copied: it was promoted or failed over"),
         NAME_TAKEN("not copied: another topic here has the name");
 
         private final String text;
@@ -56,9 +56,11 @@ record NewTopics(String link, List<Row> rows, int hidden) {
         // In this order, a mirror that the link creates meanwhile is not taken for another topic.
         Set<String> existing =
                 session.answer(session.admin().describeCluster()).topics().keySet();
-        Set<String> linked = session.answer(session.admin().mirrors().describe(link)).partitions().keySet().stream()
-                .map(partition -> partition.topic())
-                .collect(Collectors.toSet());
+        Map<String, Action> linked = new HashMap<>();
+        session.answer(session.admin().mirrors().describe(link))
+                .partitions()
+                .forEach((name, each) -> linked.putIfAbsent(
+                        name.topic(), each.state().isMirror() ? Action.ALREADY_LINKED : Action.SWITCHED));
         return new NewTopics(
                 link,
                 source.partitions().entrySet().stream()
@@ -67,11 +69,8 @@ record NewTopics(String link, List<Row> rows, int hidden) {
                 source.hidden());
     }
 
-    private static Action action(String topic, Set<String> existing, Set<String> linked) {
-        if (linked.contains(topic)) {
-            return Action.ALREADY_LINKED;
-        }
-        return existing.contains(topic) ? Action.NAME_TAKEN : Action.COPY;
+    private static Action action(String topic, Set<String> existing, Map<String, Action> linked) {
+        return linked.getOrDefault(topic, existing.contains(topic) ? Action.NAME_TAKEN : Action.COPY);
     }
 
     /** @param headline what was, or would be, done */
@@ -94,6 +93,14 @@ record NewTopics(String link, List<Row> rows, int hidden) {
         if (taken > 0) {
             out.note("warning: topics whose names are taken here are not copied (" + taken
                     + "); delete them here, or exclude them");
+        }
+        List<String> switched = rows.stream()
+                .filter(row -> row.action() == Action.SWITCHED)
+                .map(Row::name)
+                .toList();
+        if (!switched.isEmpty()) {
+            out.note("warning: " + LinkTopics.some(switched)
+                    + " take writes here, and are not copied; a topic that is deleted here is copied again");
         }
     }
 
@@ -129,7 +136,7 @@ record NewTopics(String link, List<Row> rows, int hidden) {
             String first = missing.get(0).name();
             String which = "topic " + first + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more");
             if (missing.stream().allMatch(row -> refused.containsKey(row.name()))) {
-                throw session.failure(ExitCode.FAILED, "it cannot create " + which + ": " + refused.get(first), see);
+                throw session.failure(ExitCode.FAILED, which + ": " + refused.get(first), see);
             }
             if (clock.monotonicNs() - startNs >= limit.toNanos()) {
                 throw session.failure(

@@ -77,7 +77,9 @@ record ReversePlan(
                                 .filter(why -> open.isEmpty()))
                         .ifPresent(why -> {
                             throw session.failure(
-                                    ExitCode.REFUSED, "topic " + name + ": " + why, "nothing was changed");
+                                    ExitCode.REFUSED,
+                                    "topic " + name + ": " + why,
+                                    "nothing was changed; name the other topics to reverse only those");
                         });
                 plan.sourceIds.put(name, there.id());
                 partitions.putAll(Leaders.withoutEpochs(open));

@@ -63,7 +63,9 @@ public final class TopicSurvey {
         if (!copied.contains(name) && !scope.hasTopic(name)) {
             outOfScope.add(name);
         } else if (foreign.contains(name)) {
-            problems.put(name, "another topic has this name here; delete that, or exclude the name from the link");
+            problems.put(
+                    name,
+                    "another topic has this name here; exclude the name from the link, or delete that topic if nobody needs it");
         } else {
             copied.add(name);
             // Kafka lists a topic without partitions while it creates it.

@@ -202,7 +202,7 @@ final class MirrorCommandsIT extends CommandsIT {
         writeAtSource("copied");
         ok("mirror create asks --topics copied --groups readers");
         ok("mirror status asks --wait 1m");
-        letSourceTakeOver("returned");
+        letSourceTakeOver("returned", "back");
 
         for (String command : DESTRUCTIVE) {
             assertChangesNothingUnlessConfirmed(
@@ -241,6 +241,9 @@ final class MirrorCommandsIT extends CommandsIT {
                         .containsPattern("link:last.*CreateTopic.*topic:c-second")
                         .containsPattern("link:last.*ReconfigureTopic.*123456789"));
 
+        assertFails("mirror status last --wait 1m", ExitCode.CHECK_FAILED, "has no mirrors");
+        assertThat(run("mirror create last --topics c-.*").err()).contains("take writes here, and are not copied");
+
         ok("topic create c-taken");
         source.createTopic("c-taken", 1, Map.of());
         assertFails("mirror delete last --yes", ExitCode.REFUSED, "has not copied c-taken");
@@ -254,13 +257,8 @@ final class MirrorCommandsIT extends CommandsIT {
         writeFile("anew", sourceAdmin);
         source.createTopic("d", 1, Map.of());
         writeAtSource("d");
-        TopicPartition partition = new TopicPartition("d", 0);
-        for (String group : List.of("d-copied", "d-moved")) {
-            sourceAdmin
-                    .groups()
-                    .alterOffsets(group, new TreeMap<>(Map.of(partition, CommittedOffset.of("", 1, -1))))
-                    .join();
-        }
+        commit(sourceAdmin, "d-copied", "d", 1);
+        commit(sourceAdmin, "d-moved", "d", 1);
         ok("mirror create anew --topics d --groups d-.*");
         ok("mirror status anew --wait 1m");
         patiently().untilAsserted(() -> ok("mirror move-group anew d-moved --yes"));
@@ -283,11 +281,41 @@ final class MirrorCommandsIT extends CommandsIT {
         return lines.toString();
     }
 
-    private void letSourceTakeOver(String topic) throws IOException {
+    @Test
+    @Tag("slow")
+    void shouldCopyBackTheOffsetsOfAGroupThatHasMovedWithOtherTopics() throws Exception {
+        writeFile("twice", sourceAdmin);
+        source.createTopic("e-first", 1, Map.of());
+        commit(sourceAdmin, "e-group", "e-first", 0);
+        ok("mirror create twice --topics e-first --groups e-group");
+        patiently().untilAsserted(() -> ok("mirror move-group twice e-group --yes"));
+        letSourceTakeOver("e-second", "twice");
+        commit(admin, "e-group", "e-second", 0);
+        commit(sourceAdmin, "e-group", "e-second", 1);
+
+        ok("mirror reverse twice e-second --yes --save-dir " + directory);
+
+        patiently()
+                .untilAsserted(() -> assertThat(
+                                admin.groups().offsets("e-group").get())
+                        .hasEntrySatisfying(
+                                new TopicPartition("e-second", 0),
+                                each -> assertThat(each.offset()).isOne()));
+    }
+
+    private static void commit(Admin at, String group, String topic, long offset) {
+        at.groups()
+                .alterOffsets(
+                        group, new TreeMap<>(Map.of(new TopicPartition(topic, 0), CommittedOffset.of("", offset, -1))))
+                .join();
+    }
+
+    private void letSourceTakeOver(String topic, String wayBack) throws IOException {
+        String standby = "standby-" + topic;
         ok("topic create " + topic);
         write(topic, 0, 1);
-        writeFile("standby", admin);
-        MirrorLink link = new MirrorLink("standby", admin.clusterId().join(), MirrorLink.Scope.of(topic), 0, false);
+        writeFile(standby, admin);
+        MirrorLink link = new MirrorLink(standby, admin.clusterId().join(), MirrorLink.Scope.of(topic), 0, false);
         sourceAdmin.alterMirror(new MirrorChange.CreateLink(link)).join();
         patiently()
                 .ignoreExceptions()
@@ -296,10 +324,12 @@ final class MirrorCommandsIT extends CommandsIT {
                                 .get()
                         == 1);
         sourceAdmin
-                .alterMirror(new MirrorChange.Switch("standby", List.of(topic), true))
+                .alterMirror(new MirrorChange.Switch(standby, List.of(topic), true))
                 .join();
         patiently()
-                .until(() -> run("mirror reverse back " + topic + " --dry-run").code() == ExitCode.OK);
+                .until(() -> run("mirror reverse " + wayBack + " " + topic + " --dry-run")
+                                .code()
+                        == ExitCode.OK);
     }
 
     @Test
