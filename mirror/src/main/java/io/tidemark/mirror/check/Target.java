@@ -23,12 +23,14 @@ public record Target(
     /**
      * What the cluster can take.
      *
+     * @param hasStore whether every live broker has one for tiered topics
      * @param brokers that take new replicas
      * @param replicationFactor its default
      * @param topics so many more, as of partitions and replicas
      */
     public record Room(
             boolean hasFormat,
+            boolean hasStore,
             int brokers,
             int replicationFactor,
             int partitionsPerTopic,

@@ -117,6 +117,13 @@ final class TopicCheck {
                     + TieringKeys.ENABLE + "=true";
             findings.addTopic(Verdict.WARNING, Area.SETTINGS, text, topic);
         }
+        if (how.isTieredHere() && !inspection.target().room().hasStore()) {
+            findings.addTopic(
+                    Verdict.BLOCKER,
+                    Area.TOPICS,
+                    TieringKeys.ENABLE + "=true needs a store on every broker here",
+                    topic);
+        }
         kept.put(topic, how);
     }
 

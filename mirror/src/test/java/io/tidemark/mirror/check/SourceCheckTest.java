@@ -49,7 +49,7 @@ final class SourceCheckTest {
     private final Map<String, Integer> magics = new HashMap<>();
     private final List<DescribeProducersMessages.Producer> producers = new ArrayList<>();
     private final FakeSource.Topic orders = source.create("orders", 2);
-    private Target.Room room = new Target.Room(true, 3, 2, 10, 100, 100, 100);
+    private Target.Room room = new Target.Room(true, true, 3, 2, 10, 100, 100, 100);
     private MirrorLink.Scope scope = MirrorLink.Scope.of(".*");
     private String clusterId = "here";
     private long partitionBytes = 1_000;
@@ -193,7 +193,7 @@ final class SourceCheckTest {
         source.create("secret", 1).settingsError = KafkaError.TOPIC_AUTHORIZATION_FAILED;
         cluster.create("taken");
         orders.rights = ~(1 << 3);
-        room = new Target.Room(false, 1, 2, 10, 100, 13, 100);
+        room = new Target.Room(false, true, 1, 2, 10, 100, 13, 100);
 
         assertThat(found(Verdict.BLOCKER))
                 .satisfiesExactly(
@@ -314,6 +314,10 @@ final class SourceCheckTest {
         assertThat(check().estimate())
                 .returns(20_000L, MirrorCheck.Estimate::bucketBytes)
                 .returns(30_000L, MirrorCheck.Estimate::diskBytes);
+        assertThat(found(Verdict.BLOCKER)).isEmpty();
+
+        room = new Target.Room(true, false, 3, 2, 10, 100, 100, 100);
+        assertThat(found(Verdict.BLOCKER)).singleElement().asString().contains("[orders]", "needs a store");
     }
 
     @Test

@@ -49,6 +49,7 @@ record CheckTargets(BrokerContext context, String clusterId, Optional<LocalAcls>
                 .sum();
         return new Target.Room(
                 view.format() >= StorageFormat.MIRRORS,
+                view.brokers().values().stream().allMatch(BrokerRegistration::hasStore),
                 brokers.size(),
                 LiveConfig.topicDefaults(context.config().topicDefaults(), view.policy())
                         .replicationFactor(),
