@@ -252,7 +252,7 @@ public final class ShardLoop implements GroupCoordinator {
             String link, Optional<String> only, Consumer<SortedMap<String, SortedSet<TopicPartition>>> callback) {
         shards.readAll(decider -> decider.shard().copied(link, only), parts -> {
             SortedMap<String, SortedSet<TopicPartition>> all = new TreeMap<>();
-            parts.forEach(all::putAll);
+            parts.forEach(part -> all.putAll(part));
             callback.accept(all);
         });
     }

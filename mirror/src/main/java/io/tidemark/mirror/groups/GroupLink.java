@@ -71,8 +71,8 @@ final class GroupLink {
                         .thenCompose(activity -> activity == Activity.ACTIVE && !isThorough
                                 ? CompletableFuture.completedFuture(new Sighting(true, Optional.empty()))
                                 : groups.offsets(broker, List.of(group), !isThorough)
-                                        .thenCombine(copied(Optional.of(group)), this::plan)
-                                        .thenCompose(plans -> plans)
+                                        .thenCompose(offsets ->
+                                                copied(Optional.of(group)).thenCompose(stored -> plan(offsets, stored)))
                                         .thenCompose(plans -> sighting(
                                                 broker, group, activity, Objects.requireNonNull(plans.get(group))))));
     }
@@ -147,7 +147,7 @@ final class GroupLink {
     CompletableFuture<GroupCopy.Result> move(String group, Optional<CopyPlan> plan, GroupCopy.Intent intent) {
         return store(group, plan, intent).thenApply(result -> {
             if (result instanceof GroupCopy.Stored) {
-                plan.ifPresent(each -> watch.onMoved(group, each.source(), nowNs()));
+                plan.ifPresent(each -> watch.onMoved(group, each, nowNs()));
                 LOG.info(
                         "link {}: group {} has moved here{}, with {} offsets from the source",
                         link.name(),

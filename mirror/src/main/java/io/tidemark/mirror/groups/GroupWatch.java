@@ -2,7 +2,6 @@ package io.tidemark.mirror.groups;
 
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,8 +21,8 @@ final class GroupWatch {
     }
 
     /** The group has moved with these offsets. */
-    void onMoved(String group, SourceOffsets source, long nowNs) {
-        groups.put(group, new Seen(numbers(source), nowNs, nowNs));
+    void onMoved(String group, CopyPlan plan, long nowNs) {
+        groups.put(group, new Seen(numbers(plan), nowNs, nowNs));
     }
 
     /**
@@ -31,10 +30,10 @@ final class GroupWatch {
      *
      * @param askedNs when the offsets were asked for
      */
-    Optional<String> check(String group, SourceOffsets source, boolean hasMembers, long askedNs) {
+    Optional<String> check(String group, CopyPlan plan, boolean hasMembers, long askedNs) {
         Seen seen = groups.get(group);
-        if (source.gap().isEmpty() && (seen == null || askedNs - seen.atNs() > 0)) {
-            SortedMap<TopicPartition, Long> now = numbers(source);
+        if (plan.source().gap().isEmpty() && (seen == null || askedNs - seen.atNs() > 0)) {
+            SortedMap<TopicPartition, Long> now = numbers(plan);
             long untilNs = seen == null ? askedNs : isChanged(seen, now) ? askedNs + reportNs : seen.reportUntilNs();
             seen = new Seen(now, askedNs, untilNs);
             groups.put(group, seen);
@@ -58,12 +57,14 @@ final class GroupWatch {
         return !seen.offsets().entrySet().containsAll(now.entrySet());
     }
 
-    private static SortedMap<TopicPartition, Long> numbers(SourceOffsets source) {
+    /** Without the other topics, whose offsets a link in the opposite direction may write. */
+    private static SortedMap<TopicPartition, Long> numbers(CopyPlan plan) {
         SortedMap<TopicPartition, Long> numbers = new TreeMap<>();
-        for (Map.Entry<TopicPartition, SourceOffsets.Committed> each :
-                source.offsets().entrySet()) {
-            numbers.put(each.getKey(), each.getValue().offset());
-        }
+        plan.source().offsets().forEach((partition, committed) -> {
+            if (!plan.otherTopics().contains(partition.topic())) {
+                numbers.put(partition, committed.offset());
+            }
+        });
         return numbers;
     }
 }

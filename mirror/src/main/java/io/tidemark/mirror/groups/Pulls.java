@@ -71,7 +71,7 @@ final class Pulls {
         void start() {
             link.settle(
                     link.copied(Optional.empty())
-                            .thenAccept(unseen::putAll)
+                            .thenAccept(copied -> unseen.putAll(copied))
                             .thenCompose(done -> link.source.metadata(List.of())),
                     metadata -> {
                         unreachableSinceNs = OptionalLong.empty();
@@ -148,7 +148,7 @@ final class Pulls {
                 int broker, SortedMap<String, CopyPlan> plans, SortedMap<String, Activity> listedAs, long askedNs) {
             CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
             for (String group : plans.keySet()) {
-                SourceOffsets offsets = Objects.requireNonNull(plans.get(group)).source();
+                CopyPlan plan = Objects.requireNonNull(plans.get(group));
                 Activity before = listedAs.getOrDefault(group, Activity.UNKNOWN);
                 all = all.thenCompose(done -> before == Activity.EMPTY
                                 ? CompletableFuture.completedFuture(before)
@@ -156,7 +156,7 @@ final class Pulls {
                         .thenAccept(now -> link.watch
                                 .check(
                                         group,
-                                        offsets,
+                                        plan,
                                         (now == Activity.UNKNOWN ? before : now) == Activity.ACTIVE,
                                         askedNs)
                                 .ifPresent(problem -> moved.put(group, problem)));

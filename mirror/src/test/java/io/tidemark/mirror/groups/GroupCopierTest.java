@@ -432,7 +432,10 @@ final class GroupCopierTest implements LocalGroups {
         commit("g", 50).offsets.put(new TopicPartition("payments", 0), 1L);
         joining.add("g");
         pass(2);
-        source.group("g").offsets.remove(new TopicPartition("payments", 0));
+        source.group("g").offsets.put(new TopicPartition("payments", 0), 2L);
+        pass(5);
+        assertThat(reported()).as("a topic that the link does not copy").isEmpty();
+        source.group("g").offsets.remove(ORDERS);
         pass(5);
         assertThat(reported()).isEmpty();
 
