@@ -186,7 +186,10 @@ public final class RunChecks {
 
     /** Looks at the cluster; throws {@link Violation} if something does not hold. */
     public void afterEvent() {
-        List<ReplicaMirror> changed = mirrors.follow(followed());
+        Collection<TopicPartition> followed = followed();
+        List<ReplicaMirror> changed = mirrors.follow(followed);
+        // A leader may acknowledge until it learns that its topic is deleted, and its log is no longer looked at then.
+        acknowledged.removeIf(answer -> !followed.contains(answer.partition()));
         mirrors.restarted().forEach(this::onStart);
         List<StateStep> steps = states.takeSteps();
         for (StateStep step : steps) {
