@@ -67,8 +67,9 @@ public final class MetadataApi {
                 caller.kafkaListener());
     }
 
-    /** The link that may still create a mirror of that name. Not for a response: it checks no right. */
-    public Optional<String> linkClaiming(String topic) {
+    /** The link that may still create a mirror of that name. Needs CREATE on the topic. */
+    public Optional<String> linkClaiming(Caller caller, String topic) throws NotAuthorizedException {
+        NotAuthorizedException.throwIfPresent(caller.refusal(Access.Operation.CREATE, topic));
         LinkedNames names = linkedNames.in(views.get());
         linkedNames = names;
         return names.linkOf(topic);

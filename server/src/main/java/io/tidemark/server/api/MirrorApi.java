@@ -103,10 +103,11 @@ public final class MirrorApi {
     public void describeSource(
             Caller caller, DescribeSourceRequest request, Responder<DescribeSourceResponse> responder)
             throws NotAuthorizedException {
-        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.DESCRIBE)));
         // The topics in a link's own scope are shown anyway, as its mirrors or its problems.
         MirrorLink link = view.get().links().get(request.getName());
-        if (link == null || !MirrorLinkMapper.toWire(link.scope()).equals(request.getScope())) {
+        if (link == null
+                || !MirrorLinkMapper.toWire(link.scope()).equals(request.getScope())
+                || !caller.may(Access.toCluster(Access.Operation.DESCRIBE))) {
             NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALTER)));
         }
         sourceCalls.run(request.getName(), responder, DescribeSourceResponse.getDefaultInstance(), (source, loop) -> {

@@ -311,7 +311,6 @@ final class AuthorizationTest {
                     api.metadata().configs(caller, "secret");
                 };
             case "HealthApi.describe" -> () -> api.health().describe(caller);
-            case "MetadataApi.topicDefaults" -> () -> api.metadata().topicDefaults(caller, "secret");
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "LagApi.describe" -> () -> api.lag().describe(caller, "group", lag -> {});
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
@@ -322,6 +321,8 @@ final class AuthorizationTest {
     private Call settingsCall(String operation) {
         SettingsChange change = new SettingsChange(new TreeMap<>(), new TreeSet<>());
         return switch (operation) {
+            case "MetadataApi.topicDefaults" -> () -> api.metadata().topicDefaults(caller, "secret");
+            case "MetadataApi.linkClaiming" -> () -> api.metadata().linkClaiming(caller, "secret");
             case "SettingsApi.describeGroup" -> () -> api.settings().describeGroup(caller, "secret");
             case "SettingsApi.listGroups" -> () -> api.settings().listGroups(caller);
             case "SettingsApi.alterGroup" ->

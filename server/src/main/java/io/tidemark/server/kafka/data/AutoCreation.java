@@ -1,12 +1,12 @@
 package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.KafkaError;
-import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.AdminRequest;
 import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.NotAuthorizedException;
 import io.tidemark.server.api.Responder;
 import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.common.AdminErrors;
@@ -46,8 +46,11 @@ final class AutoCreation {
 
     /** Starts an attempt unless one is running, and returns the topic's error for the response. The name must be legal. */
     KafkaError request(Exchange<?> exchange, String name) {
-        // The admin call checks this too, but a caller that finds an attempt running makes none.
-        if (exchange.caller().refusal(Access.Operation.CREATE, name).isPresent()) {
+        Optional<String> link;
+        try {
+            // The admin call needs the same right, but a caller that finds an attempt running makes none.
+            link = metadata.linkClaiming(exchange.caller(), name);
+        } catch (NotAuthorizedException e) {
             return KafkaError.TOPIC_AUTHORIZATION_FAILED;
         }
         if (isReserved.test(name)) {
@@ -55,7 +58,6 @@ final class AutoCreation {
                     "topic " + name + " is not created: brokers may have its logs; see tidemark broker strays list");
             return KafkaError.LEADER_NOT_AVAILABLE;
         }
-        Optional<String> link = metadata.linkClaiming(name);
         if (link.isPresent()) {
             exchange.warn("topic " + name + " is not created: link " + link.get()
                     + " may mirror it; if the source will not have it, run tidemark topic create");
