@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pause",
         description = {
-            "Pause a link: after the fetches that are under way, nothing is copied until it is resumed.",
+            "Pause a link: it begins no new fetch until it is resumed.",
             "The source's retention and compaction go on, so a long pause can lose records, and stop compacted topics."
         },
         footerHeading = "%nExamples:%n",
