@@ -50,6 +50,18 @@ final class MirrorRolesTest {
     }
 
     @Test
+    void shouldGiveAStableOffsetBelowTheSwitchWithItsCopiedEpoch() {
+        rig.source.append(1, 1);
+        rig.source.add(Batches.inTransaction(1, 0, 8));
+        rig.copy();
+        // The follower does not fetch, so the marker that aborts the transaction is not committed.
+        rig.lead(rig.mirror(Mode.FAILED_OVER, 0, -1), 2);
+
+        assertThat(leader.consumerReads().lookup(OffsetLookup.Which.LAST_STABLE, -1))
+                .isEqualTo(new OffsetLookup.Found(1, rig.epoch, -1, 0));
+    }
+
+    @Test
     void shouldTruncateAFollowerThatIsAheadOfAnEmptyLeader() {
         rig.source.isDown = true;
         Partition follower = followerWithFiveBatches(rig.lead(rig.mirror(Mode.COPYING, 0, -1), 2));

@@ -6,8 +6,12 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.replication.internal.tier.TierRange;
 import java.util.Optional;
 
-/** The offsets that a leader with this view gives to consumers. Reads no file. */
-record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean isMirror) {
+/**
+ * The offsets that a leader with this view gives to consumers. Reads no file.
+ *
+ * @param hasCopies whether the partition is, or was, a mirror
+ */
+record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean hasCopies) {
     /** @param epochStartOffset where the leader's epoch begins */
     OffsetLookup lookup(OffsetLookup.Which which, long epochStartOffset) {
         boolean isEndKnown = view.highWatermark() >= epochStartOffset;
@@ -28,7 +32,7 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean isMi
                 .endOf(epoch)
                 .filter(end -> epoch <= current)
                 .map(end -> new OffsetLookup.Found(end.endOffset(), current, -1, end.epoch()))
-                .orElseGet(() -> isMirror && epoch >= 0 && epoch <= current
+                .orElseGet(() -> hasCopies && epoch >= 0 && epoch <= current
                         // Its log has no epoch while it is empty. Told of no end, a consumer would reset its position.
                         ? new OffsetLookup.Found(log.end().offset(), current, -1, epoch)
                         : new OffsetLookup.Found(-1, current));
@@ -45,10 +49,10 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean isMi
                 offset, view.leaderEpoch(), -1, tier.epochs().epochAt(offset));
     }
 
-    /** A mirror's next batch is of a lower epoch than its leader's, which a client would take for a truncation. */
+    /** A copied batch is of a lower epoch than its leader's, so a client that began in the leader's would see its epoch fall. */
     private OffsetLookup end(long offset) {
         return new OffsetLookup.Found(
-                offset, view.leaderEpoch(), -1, isMirror ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
+                offset, view.leaderEpoch(), -1, hasCopies ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
     }
 
     private OffsetLookup notAvailable() {

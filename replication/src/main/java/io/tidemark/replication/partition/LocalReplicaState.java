@@ -77,6 +77,10 @@ final class LocalReplicaState {
         boolean isMirror() {
             return state != null && state.mirror().isMirror();
         }
+
+        boolean hasCopies() {
+            return isMirror() || (state != null && state.mirror().isSwitched());
+        }
     }
 
     LocalReplicaState(Log log, int localBrokerId, ReplicaSettings settings, long initialHighWatermark) {
@@ -373,8 +377,8 @@ final class LocalReplicaState {
     }
 
     private LeaderOffsets offsets() {
-        boolean isMirror = published.isMirror() && settings.rules().keeps(SafetyRule.END_HAS_COPIED_EPOCH);
-        return new LeaderOffsets(log, tier, published.view(), isMirror);
+        boolean hasCopies = published.hasCopies() && settings.rules().keeps(SafetyRule.END_HAS_COPIED_EPOCH);
+        return new LeaderOffsets(log, tier, published.view(), hasCopies);
     }
 
     OffsetLookup endOfEpoch(int epoch) {
