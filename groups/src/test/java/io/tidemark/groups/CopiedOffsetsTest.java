@@ -74,7 +74,7 @@ final class CopiedOffsetsTest {
         for (long offset : offsets) {
             positions.put(new TopicPartition("orders", positions.size()), new Position(ORDERS, offset, 3, "m"));
         }
-        return copy(new GroupCopy(LINK, GROUP, positions, intent));
+        return copy(new GroupCopy(LINK, GROUP, positions, new TreeSet<>(), intent));
     }
 
     private GroupCopy.Result copy(GroupCopy copy) {
@@ -327,7 +327,8 @@ final class CopiedOffsetsTest {
     @Test
     void shouldCopyAnOffsetWithoutMetadataThatIsTooLarge() {
         var positions = new TreeMap<>(Map.of(FIRST, new Position(ORDERS, 5, 3, "x".repeat(4097))));
-        assertThat(copy(new GroupCopy(LINK, GROUP, positions, Intent.FOLLOW))).isEqualTo(new Stored(0, 1));
+        assertThat(copy(new GroupCopy(LINK, GROUP, positions, new TreeSet<>(), Intent.FOLLOW)))
+                .isEqualTo(new Stored(0, 1));
         assertThat(first().metadata()).isEmpty();
     }
 

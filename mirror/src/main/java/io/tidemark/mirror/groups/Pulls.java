@@ -185,7 +185,6 @@ final class Pulls {
                 link.watch.retain(listed, startNs);
             }
             stillUsed = moved;
-            link.report(LinkProblems.Kind.GROUP, problems);
             link.report(LinkProblems.Kind.MOVED_GROUP, moved);
             SortedMap<String, TopicState> topics = link.local().topics();
             unseen.values()
@@ -197,6 +196,7 @@ final class Pulls {
         /** Asks each group's coordinator again, so that nothing is deleted on the word of one response. The next round repeats what fails. */
         private void deleteUnseen() {
             if (unseen.isEmpty() || link.isPaused()) {
+                link.report(LinkProblems.Kind.GROUP, problems);
                 isRunning = false;
                 return;
             }
@@ -207,6 +207,9 @@ final class Pulls {
                             .thenCompose(sighting -> link.store(group, sighting.plan(), GroupCopy.Intent.FOLLOW)),
                     result -> deleteUnseen(),
                     failure -> {
+                        problems.put(
+                                group,
+                                "cannot learn whether the source has deleted its offsets: " + failure.getMessage());
                         if (failure.kind() != SourceException.Kind.DENIED) {
                             unseen.clear();
                         }

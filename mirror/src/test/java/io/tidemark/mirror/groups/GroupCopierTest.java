@@ -6,6 +6,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.mirror.LinkProblems;
@@ -270,6 +271,27 @@ final class GroupCopierTest implements LocalGroups {
         pass(11);
 
         assertThat(stored).isEqualTo(Map.of("g", at(9, GroupSource.EPOCH)));
+    }
+
+    @Test
+    void shouldReportAGroupThatTheSourceNoLongerShowsToTheLink() {
+        commit("g", 9);
+        pass(1);
+        source.groups.remove("g");
+        source.tamper = response -> response instanceof FindCoordinatorMessages.Response
+                ? new FindCoordinatorMessages.Response(List.of(new FindCoordinatorMessages.Coordinator(
+                        "", -1, "", -1, KafkaError.GROUP_AUTHORIZATION_FAILED, null)))
+                : response;
+        pass(5);
+
+        assertThat(stored).containsOnlyKeys("g");
+        assertThat(reported()).startsWith("g: cannot learn whether the source has deleted its offsets: ");
+
+        source.tamper = response -> response;
+        pass(5);
+
+        assertThat(stored).isEmpty();
+        assertThat(reported()).isEmpty();
     }
 
     // KIP-1279

@@ -4,7 +4,6 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * The offsets that a group has at a link's source, for its coordinator here. None is above what its mirror has committed.
@@ -17,11 +16,6 @@ public record GroupCopy(
         SortedMap<TopicPartition, Position> offsets,
         SortedSet<TopicPartition> deleted,
         Intent intent) {
-    /** Without deletions. */
-    public GroupCopy(String link, String group, SortedMap<TopicPartition, Position> offsets, Intent intent) {
-        this(link, group, offsets, new TreeSet<>(), intent);
-    }
-
     /** @param topicId of the topic here */
     public record Position(TopicId topicId, long offset, int leaderEpoch, String metadata) {}
 
