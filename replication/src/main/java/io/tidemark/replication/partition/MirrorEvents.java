@@ -29,12 +29,20 @@ public final class MirrorEvents {
         return appends.copied(batches, leaderEpoch);
     }
 
-    /** Deletes the committed records below the offset. */
+    /**
+     * Deletes the committed records below the offset. A tiered log does so only when a manifest has the new start: otherwise a restart could
+     * leave a gap after the tier end, and after a failover or a stop nobody repeats the trim.
+     */
     public void trim(int leaderEpoch, long offset) {
-        var unused = asLeader(
-                leaderEpoch,
-                role -> deletions.delete(
-                        Math.min(offset, replica.published().view().highWatermark()), false));
+        var unused = asLeader(leaderEpoch, role -> {
+            long target = Math.min(offset, replica.published().view().highWatermark());
+            if (replica.tier().isTiered()) {
+                replica.tier().requestStart(target);
+            } else {
+                deletions.delete(target, false);
+            }
+            return target;
+        });
     }
 
     /** The followers that have fetched in this epoch, and so have carried out its reset. */

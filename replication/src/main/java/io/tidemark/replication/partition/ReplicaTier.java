@@ -29,6 +29,7 @@ public final class ReplicaTier {
     private volatile @Nullable TierTerm term;
     private volatile @Nullable Attached attached;
     private volatile boolean isWanted;
+    private volatile long requestedStart;
 
     /**
      * @param generation 0 if the partition is not tiered, or a leader has found its tier purged
@@ -61,6 +62,11 @@ public final class ReplicaTier {
     /** The start of the whole log. Until a leader has opened the tier, and at a follower, it may be too low. */
     public long logStartOffset() {
         return logStartFor(log.startOffset());
+    }
+
+    /** Where the next manifest is to start the log, retention aside. */
+    public long nextStartOffset() {
+        return Math.max(logStartOffset(), requestedStart);
     }
 
     /** The confirmed tier end as far as this replica knows it; else 0. */
@@ -202,6 +208,7 @@ public final class ReplicaTier {
             term = null;
             attached = null;
             isWanted = false;
+            requestedStart = 0;
             know(new Known(known.generation(), known.logStart(), known.tierEnd(), null));
         }
     }
@@ -234,6 +241,11 @@ public final class ReplicaTier {
         if (isTiered() && offset > known.logStart()) {
             known = known.startingAt(offset);
         }
+    }
+
+    /** The records below the offset are to be deleted once a manifest of this term has it. */
+    void requestStart(long offset) {
+        requestedStart = Math.max(requestedStart, offset);
     }
 
     void onLeadersTierEnd(long tierEnd) {

@@ -193,7 +193,7 @@ public final class TierWriter implements ManifestSource {
         LogConfig config = log.tiering().config();
         SafetyRules rules = environment.rules();
         // Read before the view, whose open gate then covers it.
-        long logStart = partition.tier().logStartOffset();
+        long logStart = partition.tier().nextStartOffset();
         PartitionView view = partition.view();
         LogEnd stable = rules.keeps(SafetyRule.UPLOAD_ONLY_STABLE)
                 ? new LogEnd(view.lastStableOffset(), view.lastStablePosition(), -1)
