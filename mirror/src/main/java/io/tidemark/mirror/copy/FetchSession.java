@@ -23,6 +23,7 @@ final class FetchSession {
     private boolean usesIds;
     private int id;
     private int epoch;
+    private boolean isFullDue;
 
     /** @param topicId all zeros to fetch by name */
     record Entry(UUID topicId, int currentEpoch, long offset, int maxBytes) {}
@@ -32,6 +33,11 @@ final class FetchSession {
 
     /** @param isIncremental whether the partitions that it lacks are unchanged */
     record Results(Map<TopicPartition, PartitionResult> partitions, boolean isIncremental) {}
+
+    /** Makes the next response have the partition. An incremental one leaves out what the source has told before, even if it is named. */
+    void renew(TopicPartition partition) {
+        isFullDue |= sent.containsKey(partition);
+    }
 
     /** @param wanted in the order in which they are to be served; the session keeps the map */
     Call next(Map<TopicPartition, Entry> wanted, int newestVersion, int maxWaitMs, int maxBytes) {
@@ -49,8 +55,9 @@ final class FetchSession {
                         || before.topicId().equals(each.getValue().topicId());
             }
         }
-        if (!keepsIds) {
+        if (!keepsIds || isFullDue) {
             epoch = 0;
+            isFullDue = false;
         }
         usesIds = hasIds;
         sent = wanted;

@@ -51,6 +51,7 @@ final class Fetcher {
 
     void add(MirroredReplica replica) {
         replicas.put(replica.name(), replica);
+        session.renew(replica.name());
         if (!isCalling) {
             nextAfter(Duration.ZERO);
         }

@@ -36,6 +36,18 @@ final class FetchSessionTest {
     }
 
     @Test
+    void shouldSendAllOnceForAPartitionThatBeginsAgainAtTheSameOffset() {
+        next(ID, 10);
+        session.renew(new TopicPartition("t", 0));
+        assertThat(respond(KafkaError.NONE, 7).isIncremental()).isFalse();
+
+        assertThat(next(ID, 10)).isEqualTo("v16 7/0 [0] forgets []");
+        respond(KafkaError.NONE, 8);
+        session.renew(new TopicPartition("t", 1));
+        assertThat(next(ID, 10, 20)).isEqualTo("v16 8/1 [1] forgets []");
+    }
+
+    @Test
     void shouldBeginAnewByNameForATopicWithoutAnId() {
         next(ID, 10);
         respond(KafkaError.NONE, 7);
