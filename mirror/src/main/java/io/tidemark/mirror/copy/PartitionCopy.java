@@ -64,6 +64,9 @@ final class PartitionCopy {
     private String reason = "the source has not responded yet";
     private @Nullable Suspicion suspicion;
     private MirrorReport.@Nullable Request report;
+    /** The check of the epoch has passed once. It takes two, since no batch may be left to compare. */
+    private boolean hasEpochPassed;
+
     private int checkedEpoch;
     private long checkedEpochEnd;
     private boolean rereadsLast;
@@ -223,7 +226,10 @@ final class PartitionCopy {
                     nowNs);
         } else if (isKnown && found.epoch() < local.lastEpoch()) {
             suspect("the source was truncated: it has no batch of leader epoch " + local.lastEpoch(), nowNs);
+        } else if (local.lastEpoch() >= 0 && !hasEpochPassed) {
+            hasEpochPassed = true;
         } else {
+            hasEpochPassed = false;
             boolean hasEnded = isKnown && local.lastEpoch() >= 0 && local.lastEpoch() < leader.epoch();
             checkedEpoch = local.lastEpoch();
             checkedEpochEnd = hasEnded ? found.offset() : Long.MAX_VALUE;
@@ -390,6 +396,7 @@ final class PartitionCopy {
     void retry(String why, long nowNs) {
         step = Step.LOCATE;
         gap = null;
+        hasEpochPassed = false;
         reason = why;
         pauseNs = Math.min(times.longestPause().toNanos(), Math.max(FIRST_PAUSE.toNanos(), 2 * pauseNs));
         dueNs = nowNs + pauseNs;

@@ -6,8 +6,10 @@ import io.tidemark.core.config.CleanupPolicy;
 import io.tidemark.core.config.CompactionConfig;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.model.mirror.MirrorReport;
@@ -22,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a mirror's leader makes of each thing that a source can do. */
 final class CopyTest {
@@ -129,6 +132,37 @@ final class CopyTest {
         source.truncate(3);
         source.elect(1);
         source.append(9, 1);
+        rig.settle();
+
+        assertThat(rig.stop()).contains("truncated", "up to offset 3");
+        assertThat(rig.batches()).hasSize(5).allMatch(batch -> batch.endsWith("@0"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 5, 1_000})
+    void shouldStopAfterAnUncleanElectionThatOneResponseHides(long wrongEnd) {
+        source.append(5, 1);
+        rig.copy();
+        source.truncate(3);
+        source.elect(1);
+        source.append(9, 1);
+        // No batch is left that both sides have.
+        source.startOffset = 5;
+        source.damage = new ScriptedSource.Damage() {
+            @Override
+            @SuppressWarnings("unchecked")
+            public <R> R of(Api<?, R> api, int version, R response) {
+                if (!api.equals(OffsetForLeaderEpochMessages.API)) {
+                    return response;
+                }
+                source.damage = new ScriptedSource.Damage() {};
+                return (R) new OffsetForLeaderEpochMessages.Response(
+                        List.of(new OffsetForLeaderEpochMessages.TopicResult(
+                                CopyRig.NAME.topic(),
+                                List.of(new OffsetForLeaderEpochMessages.PartitionResult(
+                                        KafkaError.NONE, 0, 0, wrongEnd)))));
+            }
+        };
         rig.settle();
 
         assertThat(rig.stop()).contains("truncated", "up to offset 3");
