@@ -185,6 +185,9 @@ final class MovingGroup {
                 phase = Phase.COMMITTED;
                 atSource.commits()
                         .add(new Commit(atSource.committed().orElseThrow().offset() + 1, -1));
+            } else if (error == KafkaError.POLICY_VIOLATION && !areOffsetsKept()) {
+                // The mark of its move may be lost with them, and only a join makes it again.
+                phase = Phase.JOINING;
             }
             afterPause(this::step);
         });
@@ -211,19 +214,22 @@ final class MovingGroup {
         if (offset >= 0 && !isOwn) {
             checkCopied(new Commit(offset, found.committedLeaderEpoch()));
         }
-        boolean areOffsetsKept = cluster.checks().isIntact(SimCluster.offsetsOf(SourceGroup.NAME));
-        if (asked == Phase.COMMITTED && !isOwn && areOffsetsKept) {
+        if (asked == Phase.COMMITTED && !isOwn && areOffsetsKept()) {
             throw MirrorRule.M5.violation("the group's own offset is replaced by " + offset);
         }
         if (asked == Phase.RESUMING) {
             phase = Phase.LEAVING;
-            if (areOffsetsKept
+            if (areOffsetsKept()
                     && !operator.mayHaveFailedOver()
                     && !link.logs().get(0).history().hasLost()
                     && link.logs().get(0).isIntact()) {
                 checkResumes(offset);
             }
         }
+    }
+
+    private boolean areOffsetsKept() {
+        return cluster.checks().isIntact(SimCluster.offsetsOf(SourceGroup.NAME));
     }
 
     /** An offset that was lowered has no epoch. */
