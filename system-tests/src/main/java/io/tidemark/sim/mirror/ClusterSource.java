@@ -225,7 +225,14 @@ final class ClusterSource implements Source {
     /** It repeats the trims that a change of leader has undone. */
     @Override
     public boolean isAtRest() {
-        return cluster.checks().isAtRest()
-                && IntStream.range(0, histories.size()).allMatch(this::hasTrimmed);
+        if (!cluster.checks().isAtRest()) {
+            return false;
+        }
+        if (histories.get(0).hasLost()) {
+            cluster.currentLeader(SimCluster.PARTITION)
+                    .ifPresent(
+                            leader -> histories.get(0).endsAt(leader.log().end().offset()));
+        }
+        return IntStream.range(0, histories.size()).allMatch(this::hasTrimmed);
     }
 }

@@ -35,6 +35,7 @@ public final class SourceHistory {
         private final UUID topicId;
 
         private long startOffset;
+        private long highestStart;
 
         Life(UUID topicId) {
             this.topicId = topicId;
@@ -120,6 +121,12 @@ public final class SourceHistory {
     /** The source may delete the records below the offset. */
     public void trimmed(long offset) {
         life().startOffset = Math.max(life().startOffset, offset);
+        life().highestStart = Math.max(life().highestStart, offset);
+    }
+
+    /** The log ends there for good. That is below its start if a disaster has taken a trim with the records. */
+    void endsAt(long offset) {
+        life().startOffset = Math.min(life().startOffset, offset);
     }
 
     /** The source has compacted that record away. */
@@ -161,7 +168,7 @@ public final class SourceHistory {
     long highestStart(UUID topicId) {
         return lives.stream()
                 .filter(life -> life.topicId.equals(topicId))
-                .mapToLong(life -> life.startOffset)
+                .mapToLong(life -> life.highestStart)
                 .max()
                 .orElse(0);
     }
