@@ -5,8 +5,10 @@ import io.tidemark.model.TopicState;
 import io.tidemark.model.mirror.MirrorChange;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,10 @@ final class TopicSync {
     private final SortedMap<String, SortedMap<String, String>> agreed = new TreeMap<>();
 
     private final SortedMap<String, Undone> undone = new TreeMap<>();
+
+    /** Why each step was last refused. Without it, a problem would be gone from one reading to the next. */
+    private final Map<TopicPlan.Step, String> refusals = new HashMap<>();
+
     private Set<TopicPlan.Step> proposed = Collections.emptySet();
 
     private record Undone(String message, long atNs) {}
@@ -50,9 +56,10 @@ final class TopicSync {
                     // before.
                     proposed = new HashSet<>(plan.steps());
                     confirmed.forEach(proposed::remove);
+                    refusals.keySet().retainAll(proposed);
                     agreed.keySet().retainAll(survey.copied());
                     agreed.putAll(plan.settled());
-                    return InTurn.each(confirmed, PARALLEL, step -> take(round, plan, step))
+                    return InTurn.each(confirmed, PARALLEL, step -> take(round, step))
                             .thenApply(done -> {
                                 report(round, survey, plan);
                                 return confirmed.size() < plan.steps().size();
@@ -60,10 +67,10 @@ final class TopicSync {
                 });
     }
 
-    private CompletableFuture<Void> take(Round round, TopicPlan plan, TopicPlan.Step step) {
+    private CompletableFuture<Void> take(Round round, TopicPlan.Step step) {
         LocalCluster cluster = round.environment().cluster();
         BiConsumer<Optional<String>, Runnable> settle =
-                (refusal, onDone) -> refusal.ifPresentOrElse(reason -> plan.onRefused(step, reason), onDone);
+                (refusal, onDone) -> refusal.ifPresentOrElse(reason -> refusals.put(step, reason), onDone);
         if (step instanceof TopicPlan.Add add && round.mayChange()) {
             return cluster.add(add.change())
                     .thenAcceptAsync(refusal -> settle.accept(refusal, () -> onAdded(add.change())), round.loop());
@@ -108,6 +115,9 @@ final class TopicSync {
     }
 
     private void report(Round round, TopicSurvey survey, TopicPlan plan) {
+        plan.steps().stream()
+                .filter(refusals::containsKey)
+                .forEach(step -> plan.onRefused(step, Objects.requireNonNull(refusals.get(step))));
         undone.keySet().retainAll(survey.copied());
         undone.values().removeIf(each -> round.nowNs() - each.atNs() > UNDONE_SHOWN.toNanos());
         undone.forEach((topic, each) -> plan.addSettingProblem(topic, each.message()));

@@ -8,6 +8,7 @@ import io.tidemark.kafka.wire.messages.DescribeConfigsMessages;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.model.mirror.MirrorLink;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -224,7 +225,10 @@ final class TopicSyncTest extends SyncRig {
         source.isDown = false;
         cluster.refusal = Optional.of("too few brokers");
         round();
-        assertThat(problems()).containsExactly("TOPIC a: cannot create it: too few brokers");
+        for (int look = 0; look < 400; look++) {
+            assertThat(problems()).containsExactly("TOPIC a: cannot create it: too few brokers");
+            loops.advance(Duration.ofMillis(100));
+        }
 
         cluster.refusal = Optional.empty();
         round();
