@@ -27,14 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaComparison {
     private final Cleanup cleanup;
+    private final Predicate<RecordMark> mayBeGone;
 
-    private ReplicaComparison(Cleanup cleanup) {
+    private ReplicaComparison(Cleanup cleanup, Predicate<RecordMark> mayBeGone) {
         this.cleanup = cleanup;
+        this.mayBeGone = mayBeGone;
     }
 
     /** The rule for topics with that cleanup. */
     public static ReplicaComparison of(Cleanup cleanup) {
-        return new ReplicaComparison(cleanup);
+        return new ReplicaComparison(cleanup, record -> false);
+    }
+
+    /** The same rule, under which such a record of a compacted topic does not count as the latest of its key. */
+    ReplicaComparison excusing(Predicate<RecordMark> isGone) {
+        return new ReplicaComparison(cleanup, isGone);
     }
 
     /**
@@ -95,7 +102,7 @@ public final class ReplicaComparison {
         return found;
     }
 
-    private static Optional<String> byRecord(Replica one, Replica other, long from, long to) {
+    private Optional<String> byRecord(Replica one, Replica other, long from, long to) {
         SortedMap<Long, Stored> mine = stored(one, from, to);
         SortedMap<Long, Stored> theirs = stored(other, from, to);
         for (Stored stored : mine.values()) {
@@ -114,6 +121,8 @@ public final class ReplicaComparison {
             latest.values().removeIf(isSuperseded);
             latestThere.values().removeIf(isSuperseded);
         }
+        latest.values().removeIf(each -> mayBeGone.test(each.record));
+        latestThere.values().removeIf(each -> mayBeGone.test(each.record));
         for (String key : latest.keySet()) {
             if (!Objects.equals(latest.get(key), latestThere.get(key))) {
                 return Optional.of("latest of key " + key + ": " + text(one, latest.get(key)) + ", "

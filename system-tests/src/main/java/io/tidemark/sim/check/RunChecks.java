@@ -99,6 +99,11 @@ public final class RunChecks {
         isCompactedElsewhere = isCompacted;
     }
 
+    /** Whether one replica of a mirror may have the record, and another not. */
+    public boolean isCompactedElsewhere(TopicPartition partition, RecordMark record) {
+        return isCompactedElsewhere.test(partition, record);
+    }
+
     /** The state of the partition that stands in ZooKeeper; null if there is none. */
     public @Nullable PartitionState recorded(TopicPartition partition) {
         return states.recorded(partition);
@@ -338,6 +343,7 @@ public final class RunChecks {
                 }
             }
             ReplicaComparison.of(settings.cleanup().apply(partition))
+                    .excusing(record -> isCompactedElsewhere(partition, record))
                     .difference(replicas)
                     .ifPresent(difference -> {
                         throw new Violation("ReplicasEqual", "I2: " + partition + ": " + difference);

@@ -10,9 +10,11 @@ import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimHost;
 import io.tidemark.sim.check.RecordMark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -139,12 +141,21 @@ final class Link {
         if (!source.isAtRest() || !cluster.checks().isAtRest()) {
             return Optional.of("replicas do not come to rest");
         }
-        if (lacksPartitions() && !wasSwitched()) {
+        if (lacksPartitions() && !wasSwitched() && !isAnyBrokerDrained()) {
             return Optional.of("the mirror lacks partitions");
         }
         return logs.stream()
                 .flatMap(log -> unsettled(log).map(problem -> log.partition() + " " + problem).stream())
                 .findFirst();
+    }
+
+    /** A new partition may then find too few brokers. */
+    private boolean isAnyBrokerDrained() {
+        return cluster.hosts().values().stream()
+                .map(SimHost::process)
+                .filter(Objects::nonNull)
+                .anyMatch(
+                        process -> !process.metadata().view().policy().drained().isEmpty());
     }
 
     private Optional<String> unsettled(CopiedLog log) {

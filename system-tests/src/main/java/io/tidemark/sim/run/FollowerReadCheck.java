@@ -39,6 +39,7 @@ final class FollowerReadCheck implements Racks.Observer {
         private final Set<RecordMark> records = new HashSet<>();
 
         private int batches;
+        private long endOffset;
     }
 
     FollowerReadCheck(SimCluster cluster) {
@@ -91,10 +92,14 @@ final class FollowerReadCheck implements Racks.Observer {
         Committed known = committed.computeIfAbsent(given.partition, unseen -> new Committed());
         for (BatchMark batch : cluster.checks().committed(given.partition, known.batches)) {
             known.batches++;
+            known.endOffset = batch.lastOffset() + 1;
             known.records.addAll(batch.records());
         }
         for (RecordMark record : given.records) {
-            if (!known.records.contains(record)) {
+            // A mirror's leader may have copied the batch again, after the source compacted it.
+            boolean isEarlierCopy =
+                    record.offset() < known.endOffset && cluster.checks().isCompactedElsewhere(given.partition, record);
+            if (!known.records.contains(record) && !isEarlierCopy) {
                 throw new Violation(COMMITTED, "F1: " + who + " gives " + record + ", which is not committed");
             }
         }
