@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * at the source                              here
  * a batch that continues the log             as it is; the log checks its CRC
  * a gap, or a new epoch                      only if the previous response had the same batch: no CRC covers either
+ * one that may only seem to continue it      likewise
  * a gap                                      placeholders
  * a control batch that is no marker          a placeholder
  * a torn last batch                          dropped
@@ -49,6 +50,7 @@ final class BatchScreen {
     record Facts(
             Ends ends,
             boolean isEmpty,
+            boolean isCompacted,
             boolean rereadsLast,
             @Nullable Fingerprint last,
             Set<Fingerprint> seen,
@@ -138,7 +140,8 @@ final class BatchScreen {
         }
         boolean isUsual = batch.baseOffset() == end
                 && batch.partitionLeaderEpoch() == epoch
-                && facts.ends().vouchFor(epoch, end);
+                && facts.ends().vouchFor(epoch, end)
+                && !mayBeElsewhere(bytes, at, batch);
         boolean isPossible = batch.baseOffset() <= Math.max(end, facts.ends().highWatermark());
         if (!isUsual && (!isPossible || !unconfirmed.isEmpty() || !facts.seen().contains(Fingerprint.of(batch)))) {
             unconfirmed.add(Fingerprint.of(batch));
@@ -148,6 +151,15 @@ final class BatchScreen {
         }
         end = batch.nextOffset();
         epoch = batch.partitionLeaderEpoch();
+    }
+
+    /** Whether a damaged offset may have moved the batch to the log's end: from before it, or from behind a gap. */
+    private boolean mayBeElsewhere(ByteBuffer bytes, int at, RecordBatch batch) {
+        int next = at + batch.sizeBytes();
+        long nextOffset = bytes.limit() - next >= Long.BYTES
+                ? bytes.getLong(next)
+                : facts.ends().highWatermark();
+        return (at == 0 && facts.rereadsLast()) || (facts.isCompacted() && batch.nextOffset() != nextOffset);
     }
 
     private void compare(RecordBatch batch, Fingerprint last) {

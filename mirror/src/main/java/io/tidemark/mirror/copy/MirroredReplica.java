@@ -104,7 +104,11 @@ final class MirroredReplica {
 
     Local local() {
         LogEnd end = partition.log().end();
-        return new Local(partition.log().startOffset(), end.offset(), end.lastEpoch());
+        return new Local(
+                partition.log().startOffset(),
+                end.offset(),
+                end.lastEpoch(),
+                compaction().policy().compacts());
     }
 
     /** Why nothing may be appended until an operator or the cluster has acted. */

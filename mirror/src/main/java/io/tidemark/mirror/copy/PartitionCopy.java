@@ -86,8 +86,9 @@ final class PartitionCopy {
      * The mirror's log.
      *
      * @param lastEpoch of its last batch, even if that is deleted; else -1
+     * @param isCompacted as the source's is
      */
-    record Local(long startOffset, long endOffset, int lastEpoch) {}
+    record Local(long startOffset, long endOffset, int lastEpoch, boolean isCompacted) {}
 
     private record Suspicion(Step step, String reason, long sinceNs, int sightings) {}
 
@@ -313,6 +314,7 @@ final class PartitionCopy {
                                 leader.epoch(),
                                 result.highWatermark()),
                         local.startOffset() == local.endOffset(),
+                        local.isCompacted(),
                         rereadsLast,
                         last,
                         unconfirmed,

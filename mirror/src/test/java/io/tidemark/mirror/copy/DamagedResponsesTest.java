@@ -2,10 +2,14 @@ package io.tidemark.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.config.CleanupPolicy;
+import io.tidemark.core.config.CompactionConfig;
+import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.MalformedResponseException;
 import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.record.Placeholder;
@@ -16,8 +20,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses pass through the real codec, and one in four is cut, flipped or inflated on the way. */
 final class DamagedResponsesTest {
@@ -57,6 +63,56 @@ final class DamagedResponsesTest {
             }
         });
         assertThat(copied).as("seed %d", seed).isEqualTo(source.batches);
+    }
+
+    @Test
+    void shouldNotAppendItsLastBatchAgainUnderTheNextOffset() {
+        CopyRig rig = new CopyRig();
+        rig.source.append(3, 1);
+        rig.copy();
+        rig.source.isDown = true;
+        rig.settle();
+        rig.source.append(2, 1);
+        rig.source.isDown = false;
+        moveOnce(rig.source, 2, 3);
+        rig.settle();
+
+        assertThat(rig.stored()).isEqualTo(Batches.join(rig.source.batches));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotCloseAGapOfACompactedTopic(int batchesAfterGap) {
+        CopyRig rig = new CopyRig(LogConfig.DEFAULTS.with(new CompactionConfig(
+                CleanupPolicy.COMPACT, 0.5, Duration.ZERO, CompactionConfig.FOREVER, Duration.ofDays(1))));
+        rig.source.append(2, 1);
+        rig.copy();
+        moveOnce(rig.source, 6, 2);
+        rig.source.endOffset = 6;
+        rig.source.append(batchesAfterGap, 1);
+        rig.settle();
+
+        assertThat(rig.batches())
+                .startsWith("0..0@0", "1..1@0", "-2..5@0", "6..6@0")
+                .hasSize(3 + batchesAfterGap);
+    }
+
+    /** The next response that begins with the batch at that offset has another offset for it. */
+    private static void moveOnce(ScriptedSource source, long from, long to) {
+        source.damage = new ScriptedSource.Damage() {
+            @Override
+            public <R> R of(Api<?, R> api, int version, R response) {
+                if (response instanceof FetchMessages.Response fetched) {
+                    ByteBuffer records =
+                            fetched.responses().get(0).partitions().get(0).records();
+                    if (records.hasRemaining() && records.getLong(0) == from) {
+                        records.putLong(0, to);
+                        source.damage = new ScriptedSource.Damage() {};
+                    }
+                }
+                return response;
+            }
+        };
     }
 
     private static void write(ScriptedSource source, Randomness random) {
