@@ -96,9 +96,12 @@ final class Accountable {
      * @return the committed batch that it contradicts, if it does
      */
     Optional<BatchMark> committed(BatchMark batch, PartitionState confirmed) {
-        if (truncations.stream()
-                .anyMatch(each -> confirmed.leaderEpoch() < each.leaderEpoch && batch.lastOffset() >= each.offset)) {
-            // The replica has yet to learn that an operator gave the batch up.
+        boolean isResetting = confirmed.mirror().mode() == MirrorState.Mode.RESETTING;
+        if ((isResetting && batch.lastOffset() >= confirmed.mirror().resetOffset())
+                || truncations.stream()
+                        .anyMatch(each ->
+                                confirmed.leaderEpoch() < each.leaderEpoch && batch.lastOffset() >= each.offset)) {
+            // The replica has yet to learn that an operator gave the batch up, or truncates only with its next role.
             return Optional.empty();
         }
         List<Entry> there = overlapping(batch);

@@ -10,11 +10,9 @@ import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimCluster;
-import io.tidemark.sim.SimHost;
 import io.tidemark.sim.check.RecordMark;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -141,21 +139,12 @@ final class Link {
         if (!source.isAtRest() || !cluster.checks().isAtRest()) {
             return Optional.of("replicas do not come to rest");
         }
-        if (lacksPartitions() && !wasSwitched() && !isAnyBrokerDrained()) {
+        if (lacksPartitions() && !wasSwitched()) {
             return Optional.of("the mirror lacks partitions");
         }
         return logs.stream()
                 .flatMap(log -> unsettled(log).map(problem -> log.partition() + " " + problem).stream())
                 .findFirst();
-    }
-
-    /** A new partition may then find too few brokers. */
-    private boolean isAnyBrokerDrained() {
-        return cluster.hosts().values().stream()
-                .map(SimHost::process)
-                .filter(Objects::nonNull)
-                .anyMatch(
-                        process -> !process.metadata().view().policy().drained().isEmpty());
     }
 
     private Optional<String> unsettled(CopiedLog log) {
@@ -199,6 +188,7 @@ final class Link {
                     log,
                     Isolation.READ_COMMITTED,
                     counts);
+            startAfterGap(log.leader().orElseThrow()).ifPresent(offset -> reader.seek(offset, -1));
             reader.start();
             MirrorRule.M8.await(
                     cluster,
@@ -207,5 +197,14 @@ final class Link {
             reader.stop();
             counts.addIf(new Comparison(log, reader.read()).check(isPromoted), MirrorCoverage.COMPARISONS);
         }
+    }
+
+    /** Only ZooKeeper has the start of a tiered mirror that has just restarted, so its restore can leave a gap that needs a trim. */
+    private Optional<Long> startAfterGap(Partition leader) {
+        long localStart = leader.log().startOffset();
+        return leader.tier()
+                .range()
+                .filter(range -> cluster.checks().wasRestored() && range.hasRecords() && range.endOffset() < localStart)
+                .map(range -> localStart);
     }
 }

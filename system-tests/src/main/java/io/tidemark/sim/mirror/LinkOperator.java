@@ -5,6 +5,7 @@ import io.tidemark.mirror.cutover.LocalQuery;
 import io.tidemark.mirror.cutover.Proof;
 import io.tidemark.mirror.source.SourceCluster;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.mirror.LocalEnds;
@@ -13,11 +14,14 @@ import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.sim.ProcessThreads;
+import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimHost;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.plan.MirrorFault;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -135,6 +139,9 @@ final class LinkOperator {
         if (controller.isBusy() || isProving) {
             return;
         }
+        if (link.lacksPartitions()) {
+            undrain();
+        }
         Optional<MirrorChange> change = nextChange();
         if (change.isPresent()) {
             repairsLeft -= change.equals(repair()) ? 1 : 0;
@@ -142,6 +149,17 @@ final class LinkOperator {
         } else if (wantsPromotion()) {
             prove();
         }
+    }
+
+    /** A plan can leave a broker drained, and a new partition then finds too few. */
+    private void undrain() {
+        cluster.hosts().values().stream()
+                .map(SimHost::process)
+                .filter(Objects::nonNull)
+                .flatMap(process -> process.metadata().view().policy().drained().stream())
+                .distinct()
+                .toList()
+                .forEach(id -> new Reassigner(cluster).alterBroker(id, BrokerAction.UNDRAIN));
     }
 
     private Optional<MirrorChange> nextChange() {
