@@ -64,8 +64,9 @@ final class LogRoller {
         snapshots.deleteAll();
         state.producers.clear();
         state.producers.unstable().publish();
-        Segment active = Segment.create(state.space, base, 0);
-        LogEnd end = new LogEnd(view.end().offset(), 0, view.end().lastEpoch());
+        // Positions go on, since a mirror's leader comes here with that of its high watermark.
+        LogEnd end = view.end();
+        Segment active = Segment.create(state.space, base, end.position());
         state.publish(new LogView(Segments.of(List.of(active)), end, view.startOffset(), view.epochs()));
         state.countTruncation();
         forcer.onTruncated(end);

@@ -243,6 +243,22 @@ final class SegmentedLogTest {
     }
 
     @Test
+    void shouldKeepItsPositionsWhenABatchStraddlesItsEmptiedEnd() {
+        Log log = rig.log();
+        log.becomeFollower(0);
+        copy(log, 0, Batches.at(0, 0, Batches.ofCount(3)));
+        log.committedBound(3);
+        log.advanceStartOffset(3);
+        long before = log.end().position();
+        ByteBuffer straddling = Batches.at(2, 0, Batches.ofCount(2));
+        int bytes = straddling.remaining();
+
+        copy(log, 0, straddling);
+
+        assertThat(log.end().position()).isEqualTo(before + bytes);
+    }
+
+    @Test
     void shouldLeaveNothingAtOrAboveTheTruncationOffset() {
         // given: S10
         // Fails if: LogTruncator ends the log at the offset itself though it lies inside a batch
