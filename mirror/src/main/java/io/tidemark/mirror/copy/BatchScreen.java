@@ -40,7 +40,7 @@ final class BatchScreen {
     private int runEnd;
 
     /**
-     * @param isEmpty whether the log has no batch, so that its end may lie inside one
+     * @param isEmpty whether the log knows of no batch, so that its end may lie inside one
      * @param rereadsLast whether the response may begin with the log's last batch
      * @param last that batch, if it can be compared
      * @param seen what the previous response left unconfirmed; only looked up

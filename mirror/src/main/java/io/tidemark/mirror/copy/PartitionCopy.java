@@ -313,7 +313,7 @@ final class PartitionCopy {
                                 local.lastEpoch() == checkedEpoch ? checkedEpochEnd : 0,
                                 leader.epoch(),
                                 result.highWatermark()),
-                        local.startOffset() == local.endOffset(),
+                        local.startOffset() == local.endOffset() && local.lastEpoch() < 0,
                         local.isCompacted(),
                         rereadsLast,
                         last,

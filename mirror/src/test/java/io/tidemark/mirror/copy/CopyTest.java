@@ -251,6 +251,21 @@ final class CopyTest {
         assertThat(rig.leader.log().end().offset()).isEqualTo(12);
     }
 
+    // A source without topic ids can do this by creating the topic anew.
+    @Test
+    void shouldStopWhenABatchStraddlesTheEndOfItsEmptiedLog() {
+        source.append(5, 1);
+        rig.copy();
+        source.startOffset = 5;
+        rig.settle();
+        source.truncate(4);
+        source.append(1, 3);
+        rig.settle();
+
+        assertThat(rig.stop()).contains("offset 5 overlaps");
+        assertThat(rig.leader.log().end().offset()).isEqualTo(5);
+    }
+
     @Test
     void shouldStopBeforeOpenTransactionsFillTheHeap() {
         source.batchesPerFetch = 4_000;
