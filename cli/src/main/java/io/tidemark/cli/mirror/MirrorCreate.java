@@ -138,7 +138,7 @@ final class MirrorCreate implements Callable<Integer> {
         added.warnIfEmpty(out);
         if (!dryRun.isAsked()) {
             added.await(
-                    new MirrorSession(cluster, admin, "link " + name + " exists"),
+                    new MirrorSession(cluster, admin, "link " + name + " was created"),
                     Duration.ofSeconds(waitSeconds),
                     out);
         }

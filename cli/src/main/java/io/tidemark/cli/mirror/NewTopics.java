@@ -92,7 +92,7 @@ record NewTopics(String link, List<Row> rows, int hidden) {
                 rows.stream().filter(row -> row.action() == Action.NAME_TAKEN).count();
         if (taken > 0) {
             out.note("warning: topics whose names are taken here are not copied (" + taken
-                    + "); delete them here, or exclude them");
+                    + "); exclude them, or delete those here that nobody needs");
         }
         List<String> switched = rows.stream()
                 .filter(row -> row.action() == Action.SWITCHED)

@@ -48,6 +48,10 @@ final class TopicCheck {
         Target.Room room = inspection.target().room();
         TopicSurvey survey = inspection.survey();
         survey.problems().forEach((topic, why) -> findings.addTopic(Verdict.BLOCKER, Area.TOPICS, why, topic));
+        survey.switched().stream()
+                .filter(inspection.scope()::hasTopic)
+                .forEach(topic -> findings.addTopic(
+                        Verdict.WARNING, Area.TOPICS, "it was promoted or failed over, so it is not copied", topic));
         if (inspection.topics().isEmpty()
                 && survey.problems().isEmpty()
                 && survey.switched().isEmpty()) {

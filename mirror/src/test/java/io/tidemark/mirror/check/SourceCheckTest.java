@@ -248,6 +248,18 @@ final class SourceCheckTest {
     }
 
     @Test
+    void shouldWarnOfTopicsInTheScopeThatTakeWritesHere() {
+        scope = MirrorLink.Scope.of("orders|drill");
+        source.create("drill", 1);
+        cluster.createSwitched("drill", "old");
+        cluster.createSwitched("other", "old");
+
+        assertThat(found(Verdict.WARNING))
+                .filteredOn(text -> text.startsWith("topics"))
+                .containsExactly("topics [drill] it was promoted or failed over, so it is not copied");
+    }
+
+    @Test
     void shouldSayWhatASourceWithoutAnAuthorizerMeans() {
         source.aclError = KafkaError.SECURITY_DISABLED;
 

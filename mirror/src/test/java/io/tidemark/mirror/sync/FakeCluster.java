@@ -49,6 +49,11 @@ public final class FakeCluster implements LocalCluster, LocalAcls {
         put(name, 1, new TreeMap<>(), MirrorState.NONE);
     }
 
+    public void createSwitched(String name, String link) {
+        put(name, 1, new TreeMap<>(), MirrorState.copying(link, MirrorState.NONE.sourceTopicId(), 0));
+        setMode(name, MirrorState.Mode.FAILED_OVER);
+    }
+
     void setMode(String name, MirrorState.Mode mode) {
         TopicState topic = topics.get(name);
         MirrorState old = topic.partitions().get(0).mirror();
