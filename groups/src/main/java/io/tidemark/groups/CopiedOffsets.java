@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopiedOffsets {
     private final ShardContext shard;
+
+    /** The links that have a mirror or a promoted topic, as of {@link #topicsVersion}. */
+    private final SortedSet<String> linksWithTopics = new TreeSet<>();
+
+    private long topicsVersion = -1;
 
     CopiedOffsets(ShardContext shard) {
         this.shard = shard;
@@ -154,13 +160,25 @@ final class CopiedOffsets {
         }
         shard.moves.of(group.id).forEach((key, mark) -> {
             // Without offsets at the source nothing can be rewound, and groups with random names must not pile up.
-            if (!shard.topics.links().byName().containsKey(key.name()) || (!mark.hadOffsets() && !group.exists())) {
+            if (!hasTopics(key.name()) || (!mark.hadOffsets() && !group.exists())) {
                 unmark(key);
             }
         });
         if (!shard.moves.of(group.id).isEmpty()) {
             schedule(group.id, shard.settings.retentionCheckMs());
         }
+    }
+
+    /** If not, all its topics have failed over or are deleted. What it copies then, as after a drill, no group has moved with. */
+    private boolean hasTopics(String link) {
+        if (topicsVersion != shard.topicsVersion) {
+            topicsVersion = shard.topicsVersion;
+            linksWithTopics.clear();
+            shard.topics.byName().values().stream()
+                    .flatMap(topic -> Stream.ofNullable(topic.mirror()))
+                    .forEach(mirror -> linksWithTopics.add(mirror.link()));
+        }
+        return shard.topics.links().byName().containsKey(link) && linksWithTopics.contains(link);
     }
 
     private void unmark(RecordKey key) {

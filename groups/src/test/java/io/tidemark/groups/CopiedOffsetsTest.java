@@ -283,6 +283,21 @@ final class CopiedOffsetsTest {
     }
 
     @Test
+    void shouldCopyAGroupThatHadMovedAgainAfterAFailoverDrill() {
+        copy(Intent.MOVE, 5);
+        change(new Mirror(LINK, true, new TreeMap<>()), true);
+        assertThat(copy(Intent.FOLLOW, 12)).isEqualTo(new HasMoved());
+
+        change(null, true);
+        assertThat(error(forget())).isEqualTo(GroupError.COORDINATOR_LOAD_IN_PROGRESS);
+        deleteGroup();
+        change(COPYING, true);
+
+        assertThat(copy(Intent.FOLLOW, 12)).isEqualTo(STORED);
+        assertThat(shard.offsets(GROUP)).containsExactly(12L);
+    }
+
+    @Test
     void shouldKeepTheTagsOfAPromotedTopicUntilTheLinkIsDeleted() {
         Mirror promoted = new Mirror(LINK, true, new TreeMap<>());
         copy(Intent.FOLLOW, 5);
@@ -336,7 +351,7 @@ final class CopiedOffsetsTest {
     void shouldCopyAgainOnceATopicIsReversedAndItsOffsetsAreForgotten() {
         copy(Intent.MOVE, 5);
         join(GROUP, "orders");
-        change(null, true);
+        change(new Mirror(LINK, true, new TreeMap<>()), true);
         assertThat(error(forget())).isEqualTo(GroupError.COORDINATOR_LOAD_IN_PROGRESS);
         change(COPYING, true);
         assertThat(forget()).isEqualTo(new Response.Forgotten(new TreeSet<>(List.of(GROUP))));
