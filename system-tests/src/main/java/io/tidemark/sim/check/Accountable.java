@@ -96,11 +96,10 @@ final class Accountable {
      * @return the committed batch that it contradicts, if it does
      */
     Optional<BatchMark> committed(BatchMark batch, PartitionState confirmed) {
-        boolean isResetting = confirmed.mirror().mode() == MirrorState.Mode.RESETTING;
-        if ((isResetting && batch.lastOffset() >= confirmed.mirror().resetOffset())
-                || truncations.stream()
-                        .anyMatch(each ->
-                                confirmed.leaderEpoch() < each.leaderEpoch && batch.lastOffset() >= each.offset)) {
+        boolean hasRole = confirmed.leader() != PartitionState.NO_LEADER;
+        if (truncations.stream()
+                .anyMatch(each -> (!hasRole || confirmed.leaderEpoch() < each.leaderEpoch)
+                        && batch.lastOffset() >= each.offset)) {
             // The replica has yet to learn that an operator gave the batch up, or truncates only with its next role.
             return Optional.empty();
         }

@@ -9,13 +9,21 @@ final class HeldBatches {
 
     /** The first committed and not excused batch that the replica lacks. */
     Optional<BatchMark> firstMissing(ReplicaMirror mirror, Accountable committed) {
+        return firstMissing(mirror, committed, 0);
+    }
+
+    /** The same of those that reach the offset. */
+    Optional<BatchMark> firstMissing(ReplicaMirror mirror, Accountable committed, long fromOffset) {
         if (mirror.generation() != generation) {
             generation = mirror.generation();
             seen = 0;
         }
         while (seen < committed.size()) {
             BatchMark batch = committed.batch(seen);
-            if (!committed.isExcused(seen) && !mirror.holds(batch) && !mirror.holds(committed.stillOwed(seen))) {
+            if (batch.lastOffset() >= fromOffset
+                    && !committed.isExcused(seen)
+                    && !mirror.holds(batch)
+                    && !mirror.holds(committed.stillOwed(seen))) {
                 return Optional.of(batch);
             }
             seen++;

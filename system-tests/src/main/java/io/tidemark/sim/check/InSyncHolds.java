@@ -54,9 +54,10 @@ final class InSyncHolds implements Invariant {
             }
             return;
         }
+        // A mirror restarts at its start offset before its next role, and a crash in that may leave it with nothing.
         Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new TreeMap<>())
                 .computeIfAbsent(member.brokerId(), unseen -> new HeldBatches())
-                .firstMissing(mirror, committed);
+                .firstMissing(mirror, committed, state.mirror().startOffset());
         if (missing.isPresent()) {
             throw new Violation(
                     name(),
