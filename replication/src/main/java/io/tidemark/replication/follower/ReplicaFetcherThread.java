@@ -373,7 +373,10 @@ final class ReplicaFetcherThread implements AutoCloseable {
 
     /** The other partitions go on while the store is read. */
     private void restartFromTier(RestartFromTier step, Partition partition, List<Partition> changed) {
-        Optional<RestartPoint> point = partition.tier().takeRestartPoint(step.tierEndOffset());
+        // A point that was loaded for an earlier response must not move an emptied log back.
+        long lowest = Math.min(step.tierEndOffset(), partition.log().startOffset());
+        Optional<RestartPoint> point =
+                partition.tier().takeRestartPoint(step.tierEndOffset()).filter(found -> found.offset() >= lowest);
         if (point.isPresent()) {
             apply(
                     step,
