@@ -139,7 +139,12 @@ public final class CutoverApi {
         DigestMirrorResponse empty = DigestMirrorResponse.getDefaultInstance();
         if (request.getSide() == DigestMirrorRequest.Side.SIDE_SOURCE
                 && view.get().links().containsKey(link)) {
-            calls.run(link, responder, empty, (source, loop) -> digest(CutoverMapper.fromWire(request), source));
+            calls.runInSeries(
+                    link,
+                    responder,
+                    empty,
+                    (source, loop) -> digest(CutoverMapper.fromWire(request), source),
+                    response -> response.getProblem().isEmpty());
         } else {
             calls.runHere(responder, empty, loop -> digest(caller, CutoverMapper.fromWire(request), loop));
         }

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ public final class SourceCalls {
     private final Function<String, Optional<MirrorLink>> links;
     private final EventLoops loops;
     private final Duration timeout;
+    private final IdleSources idle = new IdleSources(MAX_CALLS);
 
     // Guarded by this.
     private final Set<Call<?>> running = new LinkedHashSet<>();
@@ -71,13 +74,30 @@ public final class SourceCalls {
      * @param empty a response with the fields {@code error} and {@code error_message}
      */
     public <A extends Message> void run(String name, Responder<A> responder, A empty, Work<A> work) {
+        submit(name, responder, empty, call -> call.start(work, response -> false));
+    }
+
+    /**
+     * The same for one of many short calls, which takes over the connections of an earlier one.
+     *
+     * @param isSound whether a response leaves them fit for the next
+     */
+    public <A extends Message> void runInSeries(
+            String name, Responder<A> responder, A empty, Work<A> work, Predicate<A> isSound) {
+        submit(name, responder, empty, call -> {
+            idle.take(call.key).ifPresent(earlier -> call.source = earlier);
+            call.start(work, isSound);
+        });
+    }
+
+    private <A extends Message> void submit(String name, Responder<A> responder, A empty, Consumer<Call<A>> start) {
         Optional<Call<A>> admitted = admit(name, responder, empty);
         if (admitted.isEmpty()) {
             refuse(responder, empty, ErrorCode.THROTTLED, "this broker runs no more calls to sources for now");
             return;
         }
         Call<A> call = admitted.get();
-        call.home.execute(() -> call.start(work));
+        call.home.execute(() -> start.accept(call));
     }
 
     /** The same for a step of an operator's command that reads only this broker's logs. */
@@ -94,6 +114,7 @@ public final class SourceCalls {
         if (open != null) {
             open.execute(() -> {
                 left.forEach(Call::abort);
+                idle.close();
                 open.close();
             });
         }
@@ -121,24 +142,24 @@ public final class SourceCalls {
 
     /** Confined to the loop once it is admitted. */
     private final class Call<A extends Message> {
-        private final String name;
+        private final IdleSources.Key key;
         private final Responder<A> responder;
         private final A empty;
         private final EventLoop home;
-        private final SourceCluster source;
+        private SourceCluster source;
         private Cancellable timer = () -> {};
 
         Call(String name, Responder<A> responder, A empty, EventLoop home) {
-            this.name = name;
             this.responder = responder;
             this.empty = empty;
             this.home = home;
             String clusterId =
                     links.apply(name).map(MirrorLink::sourceClusterId).orElse("");
+            this.key = new IdleSources.Key(name, clusterId);
             this.source = new SourceCluster(sources, name, clusterId, home, timeout);
         }
 
-        void start(Work<A> work) {
+        void start(Work<A> work, Predicate<A> isSound) {
             // A tenth of the caller's time is left to the response, which says that it is the source that is slow.
             Duration left = responder.timeLeft(MAX_TIME).dividedBy(10).multipliedBy(9);
             Duration limit = left.compareTo(MAX_TIME) < 0 ? left : MAX_TIME;
@@ -152,7 +173,7 @@ public final class SourceCalls {
                     .whenComplete((response, thrown) -> home.execute(() -> {
                         if (thrown != null) {
                             fail(thrown);
-                        } else if (end()) {
+                        } else if (end(isSound.test(response))) {
                             responder.respond(response, AdminMapper.error(response));
                         }
                     }));
@@ -171,7 +192,7 @@ public final class SourceCalls {
             Throwable cause =
                     thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
             if (cause instanceof SourceException) {
-                refuse(responder, empty, ErrorCode.SOURCE_FAILED, "source " + name + ": " + cause.getMessage());
+                refuse(responder, empty, ErrorCode.SOURCE_FAILED, "source " + key.name() + ": " + cause.getMessage());
             } else if (cause instanceof IllegalArgumentException) {
                 refuse(responder, empty, ErrorCode.INVALID_REQUEST, String.valueOf(cause.getMessage()));
             } else {
@@ -181,9 +202,17 @@ public final class SourceCalls {
 
         /** Whether it had not ended before. */
         private boolean end() {
+            return end(false);
+        }
+
+        private boolean end(boolean keepsConnections) {
             boolean wasRunning = release(this);
             timer.cancel();
-            source.close();
+            if (wasRunning && keepsConnections) {
+                idle.keep(key, source, home);
+            } else if (wasRunning) {
+                source.close();
+            }
             return wasRunning;
         }
     }
