@@ -44,18 +44,22 @@ final class BatchScreen {
      * @param rereadsLast whether the response may begin with the log's last batch
      * @param last that batch, if it can be compared
      * @param seen what the previous response left unconfirmed; only looked up
-     * @param mayHaveMissed whether the source may have compacted away tombstones or markers that were never copied
      * @param checksCrc to find the batch that the log has refused
      */
     record Facts(
             Ends ends,
             boolean isEmpty,
-            boolean isCompacted,
             boolean rereadsLast,
             @Nullable Fingerprint last,
             Set<Fingerprint> seen,
-            boolean mayHaveMissed,
+            Doubts doubts,
             boolean checksCrc) {}
+
+    /**
+     * @param mayHaveMissed whether the source may have compacted away tombstones or markers that were never copied
+     * @param ofLastOffset whether a last batch that ends below the high watermark needs a second response
+     */
+    record Doubts(boolean mayHaveMissed, boolean ofLastOffset) {}
 
     /**
      * @param lastEpoch of the log's last batch, or -1
@@ -156,10 +160,10 @@ final class BatchScreen {
     /** Whether a damaged offset may have moved the batch to the log's end: from before it, or from behind a gap. */
     private boolean mayBeElsewhere(ByteBuffer bytes, int at, RecordBatch batch) {
         int next = at + batch.sizeBytes();
-        long nextOffset = bytes.limit() - next >= Long.BYTES
-                ? bytes.getLong(next)
-                : facts.ends().highWatermark();
-        return (at == 0 && facts.rereadsLast()) || (facts.isCompacted() && batch.nextOffset() != nextOffset);
+        boolean leavesGap = bytes.limit() - next >= Long.BYTES
+                ? bytes.getLong(next) != batch.nextOffset()
+                : facts.doubts().ofLastOffset() && facts.ends().highWatermark() != batch.nextOffset();
+        return leavesGap || (at == 0 && facts.rereadsLast());
     }
 
     private void compare(RecordBatch batch, Fingerprint last) {
@@ -190,7 +194,7 @@ final class BatchScreen {
         if (batch.baseOffset() - end > Gap.MAX_OFFSETS) {
             return block("follows a gap of over " + Gap.MAX_OFFSETS + " offsets");
         }
-        if (facts.mayHaveMissed() && (batch.baseOffset() > end || Fingerprint.hasLostRecords(batch))) {
+        if (facts.doubts().mayHaveMissed() && (batch.baseOffset() > end || Fingerprint.hasLostRecords(batch))) {
             return block("was compacted while this mirror was behind by more than delete.retention.ms, so tombstones"
                     + " and markers may be missing");
         }

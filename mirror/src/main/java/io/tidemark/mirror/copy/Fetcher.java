@@ -178,11 +178,16 @@ final class Fetcher {
                                 next.request(),
                                 times.timeout().plus(wait))
                         .thenApply(session::onResponse),
-                results -> onFetched(asked, results, nowNs));
+                results -> onFetched(asked, results, maxBytes, nowNs));
     }
 
-    private void onFetched(Map<TopicPartition, MirroredReplica> asked, FetchSession.Results results, long askedNs) {
+    private void onFetched(
+            Map<TopicPartition, MirroredReplica> asked, FetchSession.Results results, int maxBytes, long askedNs) {
         long nowNs = link.nowNs();
+        boolean isFull = results.partitions().values().stream()
+                        .mapToLong(result -> result.records().remaining())
+                        .sum()
+                >= maxBytes / 2;
         if (results.isIncremental()) {
             asked.forEach((name, replica) -> {
                 if (!results.partitions().containsKey(name)) {
@@ -192,7 +197,7 @@ final class Fetcher {
         }
         deliver(asked, results.partitions(), (replica, result) -> {
             link.onFetched(result.records().remaining(), nowNs);
-            replica.onFetched(result, askedNs, nowNs);
+            replica.onFetched(result, isFull, askedNs, nowNs);
             if (result.hasRecords() && replicas.remove(replica.name(), replica)) {
                 replicas.put(replica.name(), replica);
             }

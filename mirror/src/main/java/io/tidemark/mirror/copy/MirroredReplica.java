@@ -104,11 +104,7 @@ final class MirroredReplica {
 
     Local local() {
         LogEnd end = partition.log().end();
-        return new Local(
-                partition.log().startOffset(),
-                end.offset(),
-                end.lastEpoch(),
-                compaction().policy().compacts());
+        return new Local(partition.log().startOffset(), end.offset(), end.lastEpoch());
     }
 
     /** Why nothing may be appended until an operator or the cluster has acted. */
@@ -133,13 +129,17 @@ final class MirroredReplica {
         append(copy.onEpochEnd(found, local(), nowNs), nowNs);
     }
 
-    void onFetched(FetchMessages.PartitionResult result, long askedNs, long nowNs) {
+    /** @param isFull whether the response's size explains an end below the high watermark */
+    void onFetched(FetchMessages.PartitionResult result, boolean isFull, long askedNs, long nowNs) {
         Local local = local();
         if (local.startOffset() == local.endOffset()) {
             emptyNs = OptionalLong.of(askedNs);
         }
         Fingerprint last = copy.rereadsLast() && result.hasRecords() ? lastBatch(local) : null;
-        append(copy.onFetched(result, local, last, mayHaveMissed(nowNs), askedNs, nowNs), nowNs);
+        // Doubting every full response would double the traffic of large batches, and of a throttled link.
+        BatchScreen.Doubts doubts = new BatchScreen.Doubts(
+                mayHaveMissed(nowNs), !isFull || compaction().policy().compacts());
+        append(copy.onFetched(result, local, last, doubts, askedNs, nowNs), nowNs);
     }
 
     private @Nullable Fingerprint lastBatch(Local local) {

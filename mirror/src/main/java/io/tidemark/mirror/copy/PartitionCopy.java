@@ -86,9 +86,8 @@ final class PartitionCopy {
      * The mirror's log.
      *
      * @param lastEpoch of its last batch, even if that is deleted; else -1
-     * @param isCompacted as the source's is
      */
-    record Local(long startOffset, long endOffset, int lastEpoch, boolean isCompacted) {}
+    record Local(long startOffset, long endOffset, int lastEpoch) {}
 
     private record Suspicion(Step step, String reason, long sinceNs, int sightings) {}
 
@@ -286,14 +285,13 @@ final class PartitionCopy {
 
     /**
      * @param last the log's last batch, if it is read again and no cleaner has rewritten it
-     * @param mayHaveMissed as in {@link BatchScreen.Facts}
      * @return the batches to append; may be empty
      */
     ByteBuffer onFetched(
             FetchMessages.PartitionResult result,
             Local local,
             @Nullable Fingerprint last,
-            boolean mayHaveMissed,
+            BatchScreen.Doubts doubts,
             long askedNs,
             long nowNs) {
         if (result.errorCode() != KafkaError.NONE) {
@@ -314,11 +312,10 @@ final class PartitionCopy {
                                 leader.epoch(),
                                 result.highWatermark()),
                         local.startOffset() == local.endOffset() && local.lastEpoch() < 0,
-                        local.isCompacted(),
                         rereadsLast,
                         last,
                         unconfirmed,
-                        mayHaveMissed,
+                        doubts,
                         suspicion != null));
         if (screened.obstacle() != null && !screened.batches().hasRemaining()) {
             suspect(screened.obstacle(), nowNs);

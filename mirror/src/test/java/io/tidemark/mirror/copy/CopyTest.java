@@ -273,7 +273,8 @@ final class CopyTest {
         rig.copy();
 
         assertThat(rig.stop()).contains("open transactions");
-        assertThat(rig.leader.log().end().offset()).isEqualTo(12_000);
+        // Three responses, two of which leave their last batch to the next.
+        assertThat(rig.leader.log().end().offset()).isEqualTo(11_998);
     }
 
     @Test

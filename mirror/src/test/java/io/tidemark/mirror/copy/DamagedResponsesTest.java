@@ -11,6 +11,7 @@ import io.tidemark.kafka.wire.MalformedResponseException;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.record.Placeholder;
 import io.tidemark.record.RecordBatches;
@@ -82,9 +83,8 @@ final class DamagedResponsesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void shouldNotCloseAGapOfACompactedTopic(int batchesAfterGap) {
-        CopyRig rig = new CopyRig(LogConfig.DEFAULTS.with(new CompactionConfig(
-                CleanupPolicy.COMPACT, 0.5, Duration.ZERO, CompactionConfig.FOREVER, Duration.ofDays(1))));
+    void shouldNotCloseAGap(int batchesAfterGap) {
+        CopyRig rig = new CopyRig();
         rig.source.append(2, 1);
         rig.copy();
         moveOnce(rig.source, 6, 2);
@@ -95,6 +95,22 @@ final class DamagedResponsesTest {
         assertThat(rig.batches())
                 .startsWith("0..0@0", "1..1@0", "-2..5@0", "6..6@0")
                 .hasSize(3 + batchesAfterGap);
+    }
+
+    @Test
+    void shouldNotCloseAGapOfACompactedTopicInAFullResponse() {
+        CopyRig rig = new CopyRig(LogConfig.DEFAULTS.with(new CompactionConfig(
+                CleanupPolicy.COMPACT, 0.5, Duration.ZERO, CompactionConfig.FOREVER, Duration.ofDays(1))));
+        rig.link = new MirrorLink("old", "source", rig.link.scope(), 100, false);
+        rig.source.batchesPerFetch = 1;
+        rig.source.append(2, 1);
+        rig.copy().pass(Duration.ofSeconds(10));
+        moveOnce(rig.source, 6, 2);
+        rig.source.endOffset = 6;
+        rig.source.append(2, 1);
+        rig.pass(Duration.ofSeconds(10));
+
+        assertThat(rig.batches()).containsExactly("0..0@0", "1..1@0", "-2..5@0", "6..6@0", "7..7@0");
     }
 
     /** The next response that begins with the batch at that offset has another offset for it. */
