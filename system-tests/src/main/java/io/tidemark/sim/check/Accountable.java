@@ -96,10 +96,13 @@ final class Accountable {
      * @return the committed batch that it contradicts, if it does
      */
     Optional<BatchMark> committed(BatchMark batch, PartitionState confirmed) {
-        boolean hasRole = confirmed.leader() != PartitionState.NO_LEADER;
-        if (truncations.stream()
-                .anyMatch(each -> (!hasRole || confirmed.leaderEpoch() < each.leaderEpoch)
-                        && batch.lastOffset() >= each.offset)) {
+        MirrorState mirror = confirmed.mirror();
+        boolean awaitsReset = mirror.mode() == MirrorState.Mode.RESETTING && batch.lastOffset() >= mirror.resetOffset();
+        boolean hasLeader = confirmed.leader() != PartitionState.NO_LEADER;
+        if (awaitsReset
+                || truncations.stream()
+                        .anyMatch(each -> (!hasLeader || confirmed.leaderEpoch() < each.leaderEpoch)
+                                && batch.lastOffset() >= each.offset)) {
             // The replica has yet to learn that an operator gave the batch up, or truncates only with its next role.
             return Optional.empty();
         }
