@@ -14,6 +14,8 @@ final class OneLeader implements Invariant {
     /** That a partition which is or was a mirror has been led in. */
     private int highestMirrorEpoch = -1;
 
+    private boolean mayRepeatEpochs;
+
     private record Leader(int brokerId, long processNonce) {}
 
     @Override
@@ -37,8 +39,14 @@ final class OneLeader implements Invariant {
      */
     void restored(long clockFloor) {
         if (highestMirrorEpoch >= clockFloor) {
+            mayRepeatEpochs = true;
             byEpoch.values().forEach(leaders -> leaders.keySet().removeIf(epoch -> epoch >= clockFloor));
         }
+    }
+
+    /** Whether a restore has found such a mirror. */
+    boolean mayRepeatEpochs() {
+        return mayRepeatEpochs;
     }
 
     private void check(ReplicaMirror mirror, int epoch) {

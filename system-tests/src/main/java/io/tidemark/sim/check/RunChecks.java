@@ -150,6 +150,11 @@ public final class RunChecks {
         accountable.values().forEach(Accountable::recordWentStale);
     }
 
+    /** Whether a restore may have taken the leader epochs of a mirror back. */
+    public boolean mayRepeatEpochs() {
+        return oneLeader.mayRepeatEpochs();
+    }
+
     /** The last leader epoch in which a restore that the leader could not detect put committed batches at risk; else -1. */
     public int unawareEpoch(TopicPartition partition) {
         Accountable each = accountable.get(partition);

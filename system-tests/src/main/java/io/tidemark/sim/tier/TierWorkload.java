@@ -17,6 +17,7 @@ import io.tidemark.sim.client.Workload;
 import io.tidemark.sim.client.WorkloadSettings;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.TierPlan;
+import io.tidemark.tiering.TierStatus;
 import io.tidemark.tiering.format.Manifest;
 import java.time.Duration;
 import java.util.List;
@@ -131,9 +132,20 @@ public final class TierWorkload {
         reader.stop();
     }
 
-    /** Whether a tier is stuck until an operator announces a restore of ZooKeeper. */
+    /** Whether a tier is stuck until an operator announces a restore of ZooKeeper, or takes it back from a forgotten epoch. */
     public boolean needsOperator() {
-        return checks.logs().stream().anyMatch(TieredLog::hasDiverged);
+        return checks.logs().stream()
+                .anyMatch(log -> log.hasDiverged() || (cluster.checks().mayRepeatEpochs() && isLeaderFenced(log)));
+    }
+
+    private boolean isLeaderFenced(TieredLog log) {
+        return Optional.ofNullable(log.recorded())
+                .filter(state -> state.hasLeader()
+                        && cluster.partitionOf(state.leader(), log.partition()).isPresent())
+                .map(state -> cluster.machine(state.leader()).process())
+                .flatMap(process -> process.broker().tiering().replicas().status(log.partition()))
+                .filter(status -> status.state() == TierStatus.State.FENCED)
+                .isPresent();
     }
 
     /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
