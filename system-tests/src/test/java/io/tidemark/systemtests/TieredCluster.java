@@ -116,6 +116,7 @@ final class TieredCluster implements AutoCloseable {
         awaitTiers(
                 topic,
                 tier -> tier.get("logEndOffset").getAsLong() > 0
+                        && tier.get("localBytes").getAsLong() == 0
                         && tier.get("localStartOffset").equals(tier.get("logEndOffset")));
     }
 

@@ -81,6 +81,8 @@ final class TierCommandsIT extends CommandsIT {
         write("old", 0, 3);
         commit("slow", "old", 1);
 
+        // The local start moves before the segments go, and one status is put together from two requests.
+        awaitStatus("old", "localBytes", 0);
         JsonObject status = awaitStatus("old", "localStartOffset", 3);
 
         long tiered = status.get("tieredBytes").getAsLong();
