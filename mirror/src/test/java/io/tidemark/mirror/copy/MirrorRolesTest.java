@@ -62,6 +62,16 @@ final class MirrorRolesTest {
     }
 
     @Test
+    void shouldGiveTheEndWithTheLeadersEpochAfterASwitch() {
+        rig.source.append(2, 1);
+        rig.copy();
+        rig.lead(rig.mirror(Mode.FAILED_OVER, 0, -1), 1);
+
+        assertThat(leader.consumerReads().lookup(OffsetLookup.Which.LATEST, -1))
+                .isEqualTo(new OffsetLookup.Found(2, rig.epoch, -1, rig.epoch));
+    }
+
+    @Test
     void shouldTruncateAFollowerThatIsAheadOfAnEmptyLeader() {
         rig.source.isDown = true;
         Partition follower = followerWithFiveBatches(rig.lead(rig.mirror(Mode.COPYING, 0, -1), 2));

@@ -10,14 +10,16 @@ import java.util.Optional;
  * The offsets that a leader with this view gives to consumers. Reads no file.
  *
  * @param hasCopies whether the partition is, or was, a mirror
+ * @param isMirror whether it still is
  */
-record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean hasCopies) {
+record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean hasCopies, boolean isMirror) {
     /** @param epochStartOffset where the leader's epoch begins */
     OffsetLookup lookup(OffsetLookup.Which which, long epochStartOffset) {
         boolean isEndKnown = view.highWatermark() >= epochStartOffset;
         return switch (which) {
-            case LATEST -> isEndKnown ? end(view.highWatermark()) : notAvailable();
-            case LAST_STABLE -> isEndKnown ? end(view.lastStableOffsetFrom(log.startOffset())) : notAvailable();
+            case LATEST -> isEndKnown ? end(view.highWatermark(), epochStartOffset) : notAvailable();
+            case LAST_STABLE ->
+                isEndKnown ? end(view.lastStableOffsetFrom(log.startOffset()), epochStartOffset) : notAvailable();
             case LOCAL_START -> at(log.startOffset());
             case EARLIEST -> tier.isUnopened() ? notAvailable() : at(tier.logStartOffset());
             case LAST_TIERED ->
@@ -50,9 +52,13 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, boolean hasC
     }
 
     /** A copied batch is of a lower epoch than its leader's, so a client that began in the leader's would see its epoch fall. */
-    private OffsetLookup end(long offset) {
+    private OffsetLookup end(long offset, long epochStartOffset) {
+        boolean mayPrecedeCopy = hasCopies && (isMirror || offset < epochStartOffset);
         return new OffsetLookup.Found(
-                offset, view.leaderEpoch(), -1, hasCopies ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
+                offset,
+                view.leaderEpoch(),
+                -1,
+                mayPrecedeCopy ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
     }
 
     private OffsetLookup notAvailable() {

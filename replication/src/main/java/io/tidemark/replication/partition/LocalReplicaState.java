@@ -378,7 +378,7 @@ final class LocalReplicaState {
 
     private LeaderOffsets offsets() {
         boolean hasCopies = published.hasCopies() && settings.rules().keeps(SafetyRule.END_HAS_COPIED_EPOCH);
-        return new LeaderOffsets(log, tier, published.view(), hasCopies);
+        return new LeaderOffsets(log, tier, published.view(), hasCopies, published.isMirror());
     }
 
     OffsetLookup endOfEpoch(int epoch) {
