@@ -7,12 +7,7 @@ final class HeldBatches {
     private int generation = -1;
     private int seen;
 
-    /** The first committed and not excused batch that the replica lacks. */
-    Optional<BatchMark> firstMissing(ReplicaMirror mirror, Accountable committed) {
-        return firstMissing(mirror, committed, 0);
-    }
-
-    /** The same of those that reach the offset. */
+    /** The first committed and not excused batch that reaches the offset, and that the replica lacks. */
     Optional<BatchMark> firstMissing(ReplicaMirror mirror, Accountable committed, long fromOffset) {
         if (mirror.generation() != generation) {
             generation = mirror.generation();

@@ -44,7 +44,7 @@ final class LeaderHolds implements Invariant {
             }
             Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new TreeMap<>())
                     .computeIfAbsent(mirror.brokerId(), unseen -> new HeldBatches())
-                    .firstMissing(mirror, look.accountable(partition));
+                    .firstMissing(mirror, look.accountable(partition), 0);
             if (missing.isPresent()) {
                 throw new Violation(name(), message(look, mirror, epoch, missing.get()));
             }

@@ -24,11 +24,11 @@ final class ExcusesTest {
     void shouldExcuseOnlyOlderValuesOfALostKey() {
         Accountable committed = committed(Cleanup.COMPACT, OLD, OTHER, NEW, LAST);
         ReplicaMirror mirror = mirror(Cleanup.COMPACT, LAST);
-        assertThat(new HeldBatches().firstMissing(mirror, committed)).contains(OLD);
+        assertThat(new HeldBatches().firstMissing(mirror, committed, 0)).contains(OLD);
 
         committed.destroyed(1, NEW::equals);
 
-        assertThat(new HeldBatches().firstMissing(mirror, committed)).contains(OTHER);
+        assertThat(new HeldBatches().firstMissing(mirror, committed, 0)).contains(OTHER);
     }
 
     // Fails if: Accountable.stillOwed does not ask whether the log is compacted
