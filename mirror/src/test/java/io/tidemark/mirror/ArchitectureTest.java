@@ -38,7 +38,8 @@ final class ArchitectureTest extends ArchitectureContract {
     @Test
     void shouldDecideWithoutDoing() {
         checkDeciders(resideInAPackage("io.tidemark.mirror.copy..")
-                .and(named("BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy", "SourceStart")));
+                .and(named(
+                        "BatchScreen", "FetchSession", "Gap", "Lag", "PartitionCopy", "SourceStart", "Unconfirmed")));
         checkDeciders(resideInAPackage("io.tidemark.mirror.cutover..").and(named("Proof", "Reversal")));
         checkDeciders(named("CopyPlan", "GroupWatch", "PendingMove"));
         checkDeciders(named("AclPlan", "TopicPlan", "TopicSurvey", "WantedAcls", "WantedSettings"));

@@ -7,9 +7,7 @@ import io.tidemark.record.ProducedLimits;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +25,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class BatchScreen {
-    private static final int MAX_UNCONFIRMED = 16_384;
-
     private final Facts facts;
     private final List<ByteBuffer> pieces = new ArrayList<>();
-    private final Set<Fingerprint> unconfirmed = new HashSet<>();
+    private final Unconfirmed.Builder unconfirmed = new Unconfirmed.Builder();
     private @Nullable Gap gap;
     private @Nullable String obstacle;
     private long end;
@@ -43,7 +39,8 @@ final class BatchScreen {
      * @param isEmpty whether the log knows of no batch, so that its end may lie inside one
      * @param rereadsLast whether the response may begin with the log's last batch
      * @param last that batch, if it can be compared
-     * @param seen what the previous response left unconfirmed; only looked up
+     * @param seen what the last response with batches left unconfirmed
+     * @param mayHaveMissed whether the source may have compacted away tombstones or markers that were never copied
      * @param checksCrc to find the batch that the log has refused
      */
     record Facts(
@@ -51,15 +48,9 @@ final class BatchScreen {
             boolean isEmpty,
             boolean rereadsLast,
             @Nullable Fingerprint last,
-            Set<Fingerprint> seen,
-            Doubts doubts,
+            Unconfirmed seen,
+            boolean mayHaveMissed,
             boolean checksCrc) {}
-
-    /**
-     * @param mayHaveMissed whether the source may have compacted away tombstones or markers that were never copied
-     * @param ofLastOffset whether a last batch that ends below the high watermark needs a second response
-     */
-    record Doubts(boolean mayHaveMissed, boolean ofLastOffset) {}
 
     /**
      * @param lastEpoch of the log's last batch, or -1
@@ -81,7 +72,7 @@ final class BatchScreen {
      */
     record Screened(
             ByteBuffer batches,
-            Set<Fingerprint> unconfirmed,
+            Unconfirmed unconfirmed,
             @Nullable Gap gap,
             @Nullable String obstacle) {}
 
@@ -101,7 +92,7 @@ final class BatchScreen {
             at += batch.sizeBytes();
         }
         screen.endRun(bytes);
-        return new Screened(joined(screen.pieces), screen.unconfirmed, screen.gap, screen.obstacle);
+        return new Screened(joined(screen.pieces), screen.unconfirmed.build(), screen.gap, screen.obstacle);
     }
 
     static ByteBuffer joined(List<ByteBuffer> pieces) {
@@ -115,7 +106,7 @@ final class BatchScreen {
     }
 
     private boolean isWhole(ByteBuffer bytes, int at) {
-        if (bytes.limit() - at <= RecordBatch.MAGIC_AT || unconfirmed.size() >= MAX_UNCONFIRMED) {
+        if (bytes.limit() - at <= RecordBatch.MAGIC_AT || unconfirmed.isFull()) {
             return false;
         }
         byte magic = bytes.get(at + RecordBatch.MAGIC_AT);
@@ -147,8 +138,8 @@ final class BatchScreen {
                 && facts.ends().vouchFor(epoch, end)
                 && !mayBeElsewhere(bytes, at, batch);
         boolean isPossible = batch.baseOffset() <= Math.max(end, facts.ends().highWatermark());
-        if (!isUsual && (!isPossible || !unconfirmed.isEmpty() || !facts.seen().contains(Fingerprint.of(batch)))) {
-            unconfirmed.add(Fingerprint.of(batch));
+        if (!isUsual && (!isPossible || !unconfirmed.isEmpty() || !facts.seen().contains(batch))) {
+            unconfirmed.add(batch);
         }
         if (unconfirmed.isEmpty() && isCopyable(batch, at)) {
             take(bytes, at, batch);
@@ -160,10 +151,10 @@ final class BatchScreen {
     /** Whether a damaged offset may have moved the batch to the log's end: from before it, or from behind a gap. */
     private boolean mayBeElsewhere(ByteBuffer bytes, int at, RecordBatch batch) {
         int next = at + batch.sizeBytes();
-        boolean leavesGap = bytes.limit() - next >= Long.BYTES
-                ? bytes.getLong(next) != batch.nextOffset()
-                : facts.doubts().ofLastOffset() && facts.ends().highWatermark() != batch.nextOffset();
-        return leavesGap || (at == 0 && facts.rereadsLast());
+        long following = bytes.limit() - next >= Long.BYTES
+                ? bytes.getLong(next)
+                : facts.ends().highWatermark();
+        return following != batch.nextOffset() || (at == 0 && facts.rereadsLast());
     }
 
     private void compare(RecordBatch batch, Fingerprint last) {
@@ -194,7 +185,7 @@ final class BatchScreen {
         if (batch.baseOffset() - end > Gap.MAX_OFFSETS) {
             return block("follows a gap of over " + Gap.MAX_OFFSETS + " offsets");
         }
-        if (facts.doubts().mayHaveMissed() && (batch.baseOffset() > end || Fingerprint.hasLostRecords(batch))) {
+        if (facts.mayHaveMissed() && (batch.baseOffset() > end || Fingerprint.hasLostRecords(batch))) {
             return block("was compacted while this mirror was behind by more than delete.retention.ms, so tombstones"
                     + " and markers may be missing");
         }

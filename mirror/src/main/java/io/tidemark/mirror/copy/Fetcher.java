@@ -32,6 +32,9 @@ final class Fetcher {
     /** While a mirror waits for its followers or the throttle, no fetch waits longer. */
     private static final Duration SHORT_WAIT = Duration.ofMillis(5);
 
+    /** A full response's last batch may be fetched twice. Responses of one batch would so halve a throttled link's rate. */
+    private static final long BATCHES_PER_REPEAT = 8;
+
     private final LinkCopier link;
     private final FetchSession session = new FetchSession();
 
@@ -149,11 +152,13 @@ final class Fetcher {
 
     private void fetch(List<MirroredReplica> ready, long nowNs) {
         int share = link.responseBytes();
-        int maxBytes = Math.min(share, link.allowance(nowNs));
+        int allowance = link.allowance(nowNs);
+        long usefulBytes = allowance;
         Map<TopicPartition, FetchSession.Entry> wanted = new LinkedHashMap<>();
         for (MirroredReplica replica : ready) {
             PartitionCopy copy = replica.copy();
-            if (maxBytes > 0 && copy.step() == Step.FETCH && !replica.waitsForFollowers()) {
+            if (allowance > 0 && copy.step() == Step.FETCH && !replica.waitsForFollowers()) {
+                usefulBytes = Math.max(usefulBytes, BATCHES_PER_REPEAT * copy.repeatedBytes());
                 wanted.put(
                         replica.name(),
                         new FetchSession.Entry(
@@ -169,6 +174,7 @@ final class Fetcher {
         MirrorSettings.Times times = link.settings().times();
         Duration wait = wanted.size() < ready.size() ? SHORT_WAIT : times.maxWait();
         SourceConnection open = Objects.requireNonNull(connection);
+        int maxBytes = (int) Math.min(share, usefulBytes);
         FetchSession.Call next = session.next(wanted, open.version(FetchMessages.API), (int) wait.toMillis(), maxBytes);
         Map<TopicPartition, MirroredReplica> asked = asked(wanted.keySet());
         call(
@@ -178,16 +184,11 @@ final class Fetcher {
                                 next.request(),
                                 times.timeout().plus(wait))
                         .thenApply(session::onResponse),
-                results -> onFetched(asked, results, maxBytes, nowNs));
+                results -> onFetched(asked, results, nowNs));
     }
 
-    private void onFetched(
-            Map<TopicPartition, MirroredReplica> asked, FetchSession.Results results, int maxBytes, long askedNs) {
+    private void onFetched(Map<TopicPartition, MirroredReplica> asked, FetchSession.Results results, long askedNs) {
         long nowNs = link.nowNs();
-        boolean isFull = results.partitions().values().stream()
-                        .mapToLong(result -> result.records().remaining())
-                        .sum()
-                >= maxBytes / 2;
         if (results.isIncremental()) {
             asked.forEach((name, replica) -> {
                 if (!results.partitions().containsKey(name)) {
@@ -197,7 +198,7 @@ final class Fetcher {
         }
         deliver(asked, results.partitions(), (replica, result) -> {
             link.onFetched(result.records().remaining(), nowNs);
-            replica.onFetched(result, isFull, askedNs, nowNs);
+            replica.onFetched(result, askedNs, nowNs);
             if (result.hasRecords() && replicas.remove(replica.name(), replica)) {
                 replicas.put(replica.name(), replica);
             }

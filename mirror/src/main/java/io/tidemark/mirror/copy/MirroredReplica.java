@@ -129,17 +129,13 @@ final class MirroredReplica {
         append(copy.onEpochEnd(found, local(), nowNs), nowNs);
     }
 
-    /** @param isFull whether the response's size explains an end below the high watermark */
-    void onFetched(FetchMessages.PartitionResult result, boolean isFull, long askedNs, long nowNs) {
+    void onFetched(FetchMessages.PartitionResult result, long askedNs, long nowNs) {
         Local local = local();
         if (local.startOffset() == local.endOffset()) {
             emptyNs = OptionalLong.of(askedNs);
         }
         Fingerprint last = copy.rereadsLast() && result.hasRecords() ? lastBatch(local) : null;
-        // Doubting every full response would double the traffic of large batches, and of a throttled link.
-        BatchScreen.Doubts doubts = new BatchScreen.Doubts(
-                mayHaveMissed(nowNs), !isFull || compaction().policy().compacts());
-        append(copy.onFetched(result, local, last, doubts, askedNs, nowNs), nowNs);
+        append(copy.onFetched(result, local, last, mayHaveMissed(nowNs), askedNs, nowNs), nowNs);
     }
 
     private @Nullable Fingerprint lastBatch(Local local) {

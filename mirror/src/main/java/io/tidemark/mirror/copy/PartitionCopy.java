@@ -15,10 +15,8 @@ import io.tidemark.model.mirror.MirrorReport;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +68,7 @@ final class PartitionCopy {
     private int checkedEpoch;
     private long checkedEpochEnd;
     private boolean rereadsLast;
-    private Set<Fingerprint> unconfirmed = Collections.emptySet();
+    private Unconfirmed unconfirmed = Unconfirmed.NONE;
     private @Nullable Gap gap;
 
     enum Step {
@@ -291,7 +289,7 @@ final class PartitionCopy {
             FetchMessages.PartitionResult result,
             Local local,
             @Nullable Fingerprint last,
-            BatchScreen.Doubts doubts,
+            boolean mayHaveMissed,
             long askedNs,
             long nowNs) {
         if (result.errorCode() != KafkaError.NONE) {
@@ -315,7 +313,7 @@ final class PartitionCopy {
                         rereadsLast,
                         last,
                         unconfirmed,
-                        doubts,
+                        mayHaveMissed,
                         suspicion != null));
         if (screened.obstacle() != null && !screened.batches().hasRemaining()) {
             suspect(screened.obstacle(), nowNs);
@@ -326,10 +324,14 @@ final class PartitionCopy {
     }
 
     private void onScreened(BatchScreen.Screened screened, FetchMessages.PartitionResult result, Local local) {
-        unconfirmed = screened.unconfirmed();
+        boolean hasBatch = hasWholeBatch(result.records());
+        // While other partitions fill the responses, this one's are empty.
+        if (hasBatch) {
+            unconfirmed = screened.unconfirmed();
+        }
         gap = screened.gap();
         boolean takes = screened.batches().hasRemaining() || gap != null;
-        rereadsLast &= !takes && !(hasWholeBatch(result.records()) && unconfirmed.isEmpty());
+        rereadsLast &= !takes && !(hasBatch && unconfirmed.isEmpty());
         if (takes && local.endOffset() >= checkedEpochEnd) {
             // A source that is a mirror itself goes on in an epoch before its leader's.
             checkedEpochEnd = Long.MAX_VALUE;
@@ -342,6 +344,11 @@ final class PartitionCopy {
             start.onClaim(result.logStartOffset());
             step = Step.CHECK_START;
         }
+    }
+
+    /** The size of the batch that the next fetch has to get again, or 0. */
+    int repeatedBytes() {
+        return unconfirmed.firstBytes();
     }
 
     private static boolean hasWholeBatch(ByteBuffer records) {

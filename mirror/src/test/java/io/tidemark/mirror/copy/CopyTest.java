@@ -305,11 +305,34 @@ final class CopyTest {
 
     @Test
     void shouldKeepToTheLinksRate() {
+        source.batchesPerFetch = 1_000;
         source.append(1_000, 1);
         rig.link = new MirrorLink("old", "source", rig.link.scope(), 2_000, false);
         rig.copy().pass(Duration.ofSeconds(9));
 
-        assertThat(rig.stored().remaining()).isBetween(19_000, 21_000);
+        assertThat(source.sentBytes).isBetween(19_000L, 21_000L);
+        // The rate alone allows responses of two batches, of which one would be fetched again.
+        assertThat(rig.stored().remaining() / (double) source.sentBytes).isGreaterThan(0.85);
+    }
+
+    @Test
+    void shouldConfirmAGapAlthoughOtherPartitionsFillEverySecondResponse() {
+        source.append(1, 1);
+        rig.copy();
+        source.endOffset = 6;
+        source.append(1, 1);
+        source.damage = new ScriptedSource.Damage() {
+            @Override
+            public <R> R of(Api<?, R> api, int version, R response) {
+                if (response instanceof FetchMessages.Response) {
+                    source.batchesPerFetch = source.batchesPerFetch == 0 ? 4 : 0;
+                }
+                return response;
+            }
+        };
+        rig.settle();
+
+        assertThat(rig.batches()).containsExactly("0..0@0", "-1..5@0", "6..6@0");
     }
 
     @Test

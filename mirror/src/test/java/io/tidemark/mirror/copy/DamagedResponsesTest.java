@@ -2,9 +2,6 @@ package io.tidemark.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.core.config.CleanupPolicy;
-import io.tidemark.core.config.CompactionConfig;
-import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.MalformedResponseException;
@@ -20,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,9 +73,10 @@ final class DamagedResponsesTest {
         rig.settle();
         rig.source.append(2, 1);
         rig.source.isDown = false;
-        moveOnce(rig.source, 2, 3);
+        AtomicBoolean hasMoved = moveOnce(rig.source, 2, 3);
         rig.settle();
 
+        assertThat(hasMoved).isTrue();
         assertThat(rig.stored()).isEqualTo(Batches.join(rig.source.batches));
     }
 
@@ -87,48 +86,50 @@ final class DamagedResponsesTest {
         CopyRig rig = new CopyRig();
         rig.source.append(2, 1);
         rig.copy();
-        moveOnce(rig.source, 6, 2);
+        AtomicBoolean hasMoved = moveOnce(rig.source, 6, 2);
         rig.source.endOffset = 6;
         rig.source.append(batchesAfterGap, 1);
         rig.settle();
 
+        assertThat(hasMoved).isTrue();
         assertThat(rig.batches())
                 .startsWith("0..0@0", "1..1@0", "-2..5@0", "6..6@0")
                 .hasSize(3 + batchesAfterGap);
     }
 
     @Test
-    void shouldNotCloseAGapOfACompactedTopicInAFullResponse() {
-        CopyRig rig = new CopyRig(LogConfig.DEFAULTS.with(new CompactionConfig(
-                CleanupPolicy.COMPACT, 0.5, Duration.ZERO, CompactionConfig.FOREVER, Duration.ofDays(1))));
+    void shouldNotCloseAGapInAFullResponse() {
+        CopyRig rig = new CopyRig();
         rig.link = new MirrorLink("old", "source", rig.link.scope(), 100, false);
         rig.source.batchesPerFetch = 1;
         rig.source.append(2, 1);
         rig.copy().pass(Duration.ofSeconds(10));
-        moveOnce(rig.source, 6, 2);
+        AtomicBoolean hasMoved = moveOnce(rig.source, 6, 2);
         rig.source.endOffset = 6;
         rig.source.append(2, 1);
         rig.pass(Duration.ofSeconds(10));
 
+        assertThat(hasMoved).isTrue();
         assertThat(rig.batches()).containsExactly("0..0@0", "1..1@0", "-2..5@0", "6..6@0", "7..7@0");
     }
 
     /** The next response that begins with the batch at that offset has another offset for it. */
-    private static void moveOnce(ScriptedSource source, long from, long to) {
+    private static AtomicBoolean moveOnce(ScriptedSource source, long from, long to) {
+        AtomicBoolean hasMoved = new AtomicBoolean();
         source.damage = new ScriptedSource.Damage() {
             @Override
             public <R> R of(Api<?, R> api, int version, R response) {
                 if (response instanceof FetchMessages.Response fetched) {
                     ByteBuffer records =
                             fetched.responses().get(0).partitions().get(0).records();
-                    if (records.hasRemaining() && records.getLong(0) == from) {
+                    if (records.hasRemaining() && records.getLong(0) == from && !hasMoved.getAndSet(true)) {
                         records.putLong(0, to);
-                        source.damage = new ScriptedSource.Damage() {};
                     }
                 }
                 return response;
             }
         };
+        return hasMoved;
     }
 
     private static void write(ScriptedSource source, Randomness random) {

@@ -44,6 +44,7 @@ final class ScriptedSource implements Sources {
     long startOffset;
     long endOffset;
     int batchesPerFetch = 4;
+    long sentBytes;
 
     /** What a response suffers on its way. */
     Damage damage = new Damage() {};
@@ -183,10 +184,13 @@ final class ScriptedSource implements Sources {
         } else if (error == KafkaError.NONE && (offset < startOffset || offset > endOffset)) {
             error = KafkaError.OFFSET_OUT_OF_RANGE;
         }
-        ByteBuffer records = Batches.join(batches.stream()
-                .filter(batch -> RecordBatch.at(batch, 0).lastOffset() >= offset)
-                .limit(error == KafkaError.NONE ? batchesPerFetch : 0)
-                .toList());
+        ByteBuffer records = Batches.join(fitting(
+                request.maxBytes(),
+                batches.stream()
+                        .filter(batch -> RecordBatch.at(batch, 0).lastOffset() >= offset)
+                        .limit(error == KafkaError.NONE ? batchesPerFetch : 0)
+                        .toList()));
+        sentBytes += records.remaining();
         FetchMessages.PartitionResult result = new FetchMessages.PartitionResult(
                 0, error, endOffset, endOffset, startOffset, null, null, null, -1, records);
         return new FetchMessages.Response(
@@ -194,6 +198,18 @@ final class ScriptedSource implements Sources {
                 0,
                 List.of(new FetchMessages.TopicResult(CopyRig.NAME.topic(), askedId, List.of(result))),
                 List.of());
+    }
+
+    /** As a broker does, at least one. */
+    private static List<ByteBuffer> fitting(int maxBytes, List<ByteBuffer> batches) {
+        int bytes = 0;
+        for (int count = 0; count < batches.size(); count++) {
+            bytes += batches.get(count).remaining();
+            if (bytes > maxBytes) {
+                return batches.subList(0, Math.max(1, count));
+            }
+        }
+        return batches;
     }
 
     private static long offsetOf(FetchMessages.Request request) {
