@@ -58,6 +58,9 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
     private final Queue<Call<?, ?>> waiting = new ArrayDeque<>();
     private final Queue<Call<?, ?>> inFlight = new ArrayDeque<>();
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
+    /** Netty does not close the channels of a loop that is shut down while it runs its tasks. */
+    private final Runnable onShutdown = this::endAsClosed;
+
     private volatile Versions versions = Versions.NONE;
     private volatile @Nullable SourceException failure;
     private @Nullable ScheduledFuture<?> loginTimer;
@@ -91,6 +94,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
     }
 
     private void connect(InetAddress address) {
+        means.io().addShutdownHook(onShutdown);
         settings.tls().ifPresent(tls -> {
             SslHandler handler = tls.newHandler(PooledByteBufAllocator.DEFAULT, server.host(), server.port());
             var unused = handler.handshakeFuture().addListener(done -> failIf(done.cause()));
@@ -306,11 +310,16 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
         end(Failures.at(server, kind, cause));
     }
 
+    private void endAsClosed() {
+        end(Failures.closed());
+    }
+
     private void end(SourceException cause) {
         if (failure != null) {
             return;
         }
         failure = cause;
+        means.io().removeShutdownHook(onShutdown);
         if (loginTimer != null) {
             loginTimer.cancel(false);
         }
@@ -339,9 +348,9 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
     /** Thread-safe. */
     void close() {
         try {
-            means.io().execute(() -> end(Failures.closed()));
+            means.io().execute(this::endAsClosed);
         } catch (RejectedExecutionException e) {
-            // A loop closes its channels before it ends.
+            // The shutdown hook closes it.
         }
     }
 }

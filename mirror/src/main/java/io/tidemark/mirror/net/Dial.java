@@ -1,7 +1,7 @@
 package io.tidemark.mirror.net;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelException;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadEventLoop;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceException.Kind;
@@ -38,7 +38,7 @@ final class Dial {
     private @Nullable SourceException lastFailure;
 
     /** What a connection runs on. */
-    record Means(EventLoop io, Workers workers, FrameMemory memory, Randomness randomness) {}
+    record Means(SingleThreadEventLoop io, Workers workers, FrameMemory memory, Randomness randomness) {}
 
     Dial(Means means) {
         this.means = means;

@@ -2,6 +2,7 @@ package io.tidemark.mirror.net;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.core.runtime.internal.NamedDaemons;
@@ -76,9 +77,9 @@ public final class NettySources implements Sources, AutoCloseable {
     @Override
     public CompletableFuture<SourceConnection> connect(String name, Optional<Endpoint> broker, EventLoop loop) {
         CompletableFuture<SourceConnection> connected = new CompletableFuture<>();
-        CompletableFuture<BrokerChannel> opened = group().map(
-                        open -> new Dial(new Dial.Means(open.next(), new Workers(workers), memory, randomness))
-                                .start(() -> settings.apply(name), broker))
+        CompletableFuture<BrokerChannel> opened = group().map(open -> new Dial(new Dial.Means(
+                                (SingleThreadEventLoop) open.next(), new Workers(workers), memory, randomness))
+                        .start(() -> settings.apply(name), broker))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(new SourceException(Kind.UNREACHABLE, "the link is closed")));
         var unused = opened.whenComplete((channel, failure) -> loop.execute(() -> {

@@ -28,6 +28,7 @@ import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.SystemClock;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -266,6 +267,24 @@ final class NettySourcesIT {
         assertFails(connecting, Kind.UNREACHABLE, "closed");
         assertFails(call(pair, ListGroupsMessages.API, LIST), Kind.UNREACHABLE, "closed");
         assertFails(connect(""), Kind.UNREACHABLE, "closed");
+    }
+
+    @Test
+    void shouldCloseItsSocketsIfItIsClosedWhileItsThreadRunsTasks() throws Exception {
+        // The thread of the socket calls execute, in a task.
+        EventLoop closing = (EventLoop) Proxy.newProxyInstance(
+                EventLoop.class.getClassLoader(), new Class<?>[] {EventLoop.class}, (proxy, method, arguments) -> {
+                    sources.close();
+                    return method.invoke(loop, arguments);
+                });
+        Files.writeString(file, "bootstrap.servers=" + broker.address());
+        var connecting = sources.connect("old", Optional.empty(), closing);
+        Peer peer = accept();
+        peer.negotiate();
+        SourceConnection connection = get(connecting);
+
+        eventually(() -> !connection.isOpen());
+        assertThat(peer.socket().getInputStream().read()).isEqualTo(-1);
     }
 
     @Test
