@@ -70,6 +70,7 @@ final class MarksInOrder implements Invariant {
     private void checkFall(ReplicaMirror mirror, PartitionView view) {
         PartitionView before = mirror.viewBefore();
         if (before != null
+                && !isAtResetOffset(mirror, view)
                 && view.highWatermark() < before.highWatermark()
                 && view.truncations() == before.truncations()) {
             throw violation(
@@ -78,6 +79,15 @@ final class MarksInOrder implements Invariant {
                     "lowered its high watermark from " + before.highWatermark() + " to " + view.highWatermark()
                             + " and cut nothing");
         }
+    }
+
+    /** A reset lowers the high watermark first, too. */
+    private static boolean isAtResetOffset(ReplicaMirror mirror, PartitionView view) {
+        PartitionState state = mirror.state();
+        return state != null
+                && !mirror.leads()
+                && state.mirror().mode() == MirrorState.Mode.RESETTING
+                && view.highWatermark() == state.mirror().resetOffset();
     }
 
     private void checkCuts(ReplicaMirror mirror) {

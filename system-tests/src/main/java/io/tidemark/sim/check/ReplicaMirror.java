@@ -280,9 +280,9 @@ public final class ReplicaMirror {
         return low;
     }
 
-    /** Whether nothing shows that it ever had a batch, as after a power loss has torn the log below its recorded start. */
-    boolean hasNoEpoch() {
-        return logEnd != null && logEnd.lastEpoch() < 0;
+    /** Whether nothing shows that it ever had a batch of that epoch, as after a power loss has torn the log below its recorded start. */
+    boolean endsBeforeEpoch(int epoch) {
+        return logEnd != null && logEnd.lastEpoch() < epoch;
     }
 
     /** Whether a record with that value is at the offset, or was and has been deleted or superseded since. */

@@ -442,7 +442,9 @@ public final class RunChecks {
             disasters.settled(brokerId);
             accountable.forEach((partition, each) -> {
                 ReplicaMirror mirror = mirrors.of(partition, brokerId);
-                each.destroyed(brokerId, batch -> mirror == null || mirror.hasNoEpoch() || lacks(mirror, batch));
+                each.destroyed(
+                        brokerId,
+                        batch -> mirror == null || mirror.endsBeforeEpoch(batch.epoch()) || lacks(mirror, batch));
             });
         }
     }

@@ -55,17 +55,18 @@ public final class TierOperator {
 
     /**
      * After a purge each replica has only its local log. So a new generation may begin below the log of its next leader, whose tier is then
-     * stuck until an operator trims it.
+     * stuck until an operator trims it. So is that of a switched mirror whose restart a restore of ZooKeeper has forgotten.
      */
-    void closeGapOfPurge() {
+    void closeKnownGap() {
         checks.log(partition).map(TieredLog::stored).ifPresent(stored -> {
             Manifest head = stored.head();
             if (isIdle() && head != null && !head.extents().isEmpty()) {
                 Collection<Long> purgedEnds =
                         stored.ends().headMap(head.name().writer().generation()).values();
+                boolean mayHaveRestarted = cluster.checks().wasRestored() && log().isSwitchedMirror();
                 leader().map(leader -> leader.log().startOffset())
-                        .filter(start ->
-                                start > head.endOffset() && purgedEnds.stream().anyMatch(end -> end >= start))
+                        .filter(start -> start > head.endOffset())
+                        .filter(start -> mayHaveRestarted || purgedEnds.stream().anyMatch(end -> end >= start))
                         .ifPresent(this::trimTo);
             }
         });

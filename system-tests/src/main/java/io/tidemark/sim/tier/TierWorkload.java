@@ -20,6 +20,7 @@ import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.TierStatus;
 import io.tidemark.tiering.format.Manifest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -150,8 +151,12 @@ public final class TierWorkload {
 
     /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
     public void finish() {
+        List<TierOperator> operators = new ArrayList<>(List.of(operator));
+        checks.logs().stream()
+                .filter(TieredLog::isSwitchedMirror)
+                .forEach(log -> operators.add(new TierOperator(cluster, checks, log.partition(), plan, counts)));
         await(cluster, TierRule.R10, () -> {
-            operator.closeGapOfPurge();
+            operators.forEach(TierOperator::closeKnownGap);
             return unsettled();
         });
         Probe probe = new Probe(cluster, LAST_READER);

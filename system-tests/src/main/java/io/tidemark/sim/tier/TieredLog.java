@@ -75,6 +75,11 @@ final class TieredLog {
         return cluster.checks().recorded(partition);
     }
 
+    boolean isSwitchedMirror() {
+        PartitionState state = recorded();
+        return state != null && state.mirror().isSwitched();
+    }
+
     /** Whether ZooKeeper no longer has that generation, or has the settings that end it. */
     boolean isPurged(int generation) {
         PartitionState state = recorded();
