@@ -39,6 +39,8 @@
     <tidemark.kafka.newest>4.4.0</tidemark.kafka.newest>
     <selenium.version>4.53.0</selenium.version>
     <jmh.version>1.37</jmh.version>
+    <!-- NonApiType would have Map for TreeMap; here a sorted type in a signature says that order is part of the meaning. -->
+    <tidemark.errorprone>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.tidemark -XepOpt:NullAway:UnannotatedSubPackages=io.tidemark.wire ${tidemark.errorprone.more}</tidemark.errorprone>
     <!-- What a module adds to the options of ErrorProne. -->
     <tidemark.errorprone.more/>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -509,8 +511,7 @@
             <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <!-- NonApiType would have Map for TreeMap; here a sorted type in a signature says that order is part of the meaning. -->
-            <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.tidemark -XepOpt:NullAway:UnannotatedSubPackages=io.tidemark.wire ${tidemark.errorprone.more}</arg>
+            <arg>${tidemark.errorprone}</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -723,6 +724,15 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- ./test runs these checks in a second process (build-tools/static-checks.sh). -->
+      <id>no-static-checks</id>
+      <properties>
+        <tidemark.errorprone/>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+      </properties>
     </profile>
     <profile>
       <id>slow</id>
