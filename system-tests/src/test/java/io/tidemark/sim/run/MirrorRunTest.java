@@ -12,6 +12,7 @@ import io.tidemark.sim.plan.SimPlan;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -42,22 +43,24 @@ final class MirrorRunTest {
     // Fails if: the named check is removed
     @ParameterizedTest
     @CsvSource({
-        "SOURCE_HAS_LAST_EPOCH, CopiesTheSource, 8",
+        "SOURCE_HAS_LAST_EPOCH, CopiesTheSource, 14",
         "MIRROR_REFUSES_WRITES, OneWriter, 7",
         "PROOF_NEEDS_LOG_END, PromotionKeepsAll, 66",
-        "SWITCH_ABORTS_COPIED, CopiedTransactions, 5",
+        "SWITCH_ABORTS_COPIED, CopiedTransactions, 45",
         "OFFSET_WITHIN_MIRROR, CopiedOffsets, 11",
-        "RESTART_AT_SOURCE_START, MirrorKeepsRecords, 2",
+        "RESTART_AT_SOURCE_START, MirrorKeepsRecords, 7",
         "END_HAS_COPIED_EPOCH, NumbersStayApart, 1",
         "SOURCE_EPOCH_IS_PASSED, MirrorsSettle, 9"
     })
     void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {
         Mix planted = MIRRORED.with(SafetyRules.without(waived));
 
-        boolean isFound = LongStream.range(recorded, recorded + 200)
-                .anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
+        OptionalLong found = LongStream.range(recorded, recorded + 200)
+                .filter(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)))
+                .findFirst();
 
-        assertThat(isFound).as("%s in 200 seeds from %d", check, recorded).isTrue();
+        assertThat(found).as("%s in 200 seeds from %d", check, recorded).isPresent();
+        System.out.println(waived + " is found with seed " + found.getAsLong());
     }
 
     // Fails if: the source draws from anything but the run's randomness

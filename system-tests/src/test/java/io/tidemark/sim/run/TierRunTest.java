@@ -11,6 +11,7 @@ import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.tier.TierCoverage;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -42,15 +43,15 @@ final class TierRunTest {
     // Fails if: the named check is removed
     @ParameterizedTest
     @CsvSource({
-        "UPLOAD_ONLY_STABLE, TieredIsStable, 10, 2",
-        "CLAIM_BEFORE_LIST, HeadCoversEvicted, 10, 31",
-        "LIST_CONFIRMS_MANIFEST, HeadCoversEvicted, 10, 7",
-        "SWEEP_WHEN_CONFIRMED, HeadIsWhole, 10, 1",
+        "UPLOAD_ONLY_STABLE, TieredIsStable, 10, 4",
+        "CLAIM_BEFORE_LIST, HeadCoversEvicted, 10, 91",
+        "LIST_CONFIRMS_MANIFEST, HeadCoversEvicted, 10, 14",
+        "SWEEP_WHEN_CONFIRMED, HeadIsWhole, 10, 4",
         "LOSS_WAITS_FOR_TIER, LeaderContinuesTier, 10, 2",
         "UPLOAD_NEEDS_MIN_ISR, LeaderContinuesTier, 10, 12",
         "LOG_START_OF_TIER, LogStartIsTrue, 10, 2",
         "PART_LISTS_LATER_ABORTS, CommittedReads, 1, 4",
-        "RESTART_KEEPS_PRODUCERS, RestartKnowsProducers, 10, 8",
+        "RESTART_KEEPS_PRODUCERS, RestartKnowsProducers, 10, 15",
         "ONLY_LOSS_WAITS, ServesWithoutStore, 10, 8",
         "RESTORE_RAISES_GENERATION, RestoreKeepsAll, 10, 7",
         "SWEEP_COVERS_LOWER_WRITERS, TiersSettle, 10, 1"
@@ -58,10 +59,12 @@ final class TierRunTest {
     void shouldFindAPlantedFault(SafetyRule waived, String check, int transactionsOneIn, long recorded) {
         Mix planted = TIERED.withTransactionsOneIn(transactionsOneIn).with(SafetyRules.without(waived));
 
-        boolean isFound = LongStream.range(recorded, recorded + 100)
-                .anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
+        OptionalLong found = LongStream.range(recorded, recorded + 100)
+                .filter(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)))
+                .findFirst();
 
-        assertThat(isFound).as("%s in 100 seeds from %d", check, recorded).isTrue();
+        assertThat(found).as("%s in 100 seeds from %d", check, recorded).isPresent();
+        System.out.println(waived + " is found with seed " + found.getAsLong());
     }
 
     // Fails if: the store draws from anything but the run's randomness
