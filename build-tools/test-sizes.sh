@@ -2,7 +2,7 @@
 # ./test, ./test --further and ./test --all. Sourced by ./test.
 
 : "${root:?}"
-readonly further_seeds=2000
+readonly further_seeds=2000 simulator_copy=$root/target/further-simulator
 
 test_main_paths() {
   main_paths || exit
@@ -73,17 +73,30 @@ offer_outside_programs() {
 further_stages() {
   local status=0 simulator
   run_stage shellcheck unless_unavailable shellcheck "$root/build-tools/lint-scripts" || return
+  require_system_tests sim
+  copy_simulator || return
+  run_stage simulator idle_simulator >"$simulator_copy/output" 2>&1 &
+  simulator=$!
   stage set-up "the releases, Kafka's clients, S3Proxy, a browser, two shells, and what the Python example needs"
   run_stage set-up offer_outside_programs || return
   run_stage "integration tests" further_tests || return
-  # Built first, since the two stages below would otherwise replace each other's classes.
-  require_system_tests sim
-  # The playbooks leave about a core idle, which the simulator takes.
-  run_stage simulator nice -n 19 "$root/tidemark-sim" run --seeds "1..$further_seeds" &
-  simulator=$!
   run_stage playbooks unless_unavailable "the playbooks" ensemble_playbooks || status=$?
   wait "$simulator" || status=$?
+  cat "$simulator_copy/output"
   return "$status"
+}
+
+copy_simulator() {
+  rm -rf "$simulator_copy" && mkdir -p "$simulator_copy" &&
+    cp -r "$root/system-tests/target/classes" "$(distribution)/lib" "$simulator_copy"
+}
+
+# Runs the seeds in the processor time that the other stages leave. Where Linux schedules by session, nice counts only within one, and
+# the tests' brokers have their own. So the simulator gets a session too, of the lowest priority.
+idle_simulator() {
+  TIDEMARK_SIM_CLASS_PATH="$simulator_copy/classes:$simulator_copy/lib/*" \
+    setsid --wait bash -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 19 "$@"' - \
+    "$root/tidemark-sim" run --seeds "1..$further_seeds"
 }
 
 further_tests() {
