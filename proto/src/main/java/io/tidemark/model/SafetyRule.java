@@ -386,6 +386,18 @@ public enum SafetyRule {
     /** A damaged leader that can hand over lets its consumers wait. Without it they fail although a sound replica is in sync. */
     DAMAGED_LEADER_HOLDS_READERS("F2", "damaged leader fails its readers"),
 
+    /** A log remembers the damage that a search by time meets. Without it the leader does not hand over, and the search fails. */
+    SEARCH_REMEMBERS_DAMAGE("F2", "search by time forgets damage"),
+
+    /** A leader does not append an idempotent producer's retry. Without it a lost response duplicates records. */
+    RETRY_IS_RECOGNIZED("I13", "idempotent retry appended again"),
+
+    /** A follower keeps its high watermark under a leader whose own is lower. Without it the follower's consumers see the end fall. */
+    FOLLOWER_KEEPS_HIGH_WATERMARK("I17", "follower takes a lower high watermark"),
+
+    /** A pass keeps what earlier passes have kept, unless it is superseded. Without it keys that are seldom written vanish. */
+    CLEANER_KEEPS_QUIET_KEYS("I25", "cleaner drops keys that are not in its map"),
+
     /** A load deletes the members of a group that has no head. Without it one such group stops all groups of its partition. */
     LOAD_DELETES_ORPHANS("G6", "one bad group fails the load"),
 

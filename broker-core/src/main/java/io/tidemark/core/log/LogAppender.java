@@ -50,9 +50,14 @@ final class LogAppender {
     AppendResult asLeader(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown) throws IOException {
         RecordBatches view = RecordBatches.of(batches);
         Refused malformed = refuseUnlessWhole(view, batches);
-        return malformed != null
-                ? malformed
-                : fromProducer(state.producers.check(view, unknown), batches, view, leaderEpoch);
+        if (malformed != null) {
+            return malformed;
+        }
+        ProducerStates.Verdict verdict = state.producers.check(view, unknown);
+        if (verdict instanceof ProducerStates.Verdict.Repeated && !rules.keeps(SafetyRule.RETRY_IS_RECOGNIZED)) {
+            verdict = ProducerStates.Verdict.Take.ALL;
+        }
+        return fromProducer(verdict, batches, view, leaderEpoch);
     }
 
     /** As {@link LogTransactions#append}. */

@@ -1,5 +1,7 @@
 package io.tidemark.core.log;
 
+import io.tidemark.model.SafetyRules;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.TimeRead;
 import io.tidemark.core.log.segment.TimeRequest;
@@ -16,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class LogTimeSearch {
     private final LogState state;
     private final CheckedTimeSearch checked;
+    private final SafetyRules rules;
 
-    LogTimeSearch(LogState state) {
+    LogTimeSearch(LogState state, SafetyRules rules) {
         this.state = state;
         this.checked = new CheckedTimeSearch(state);
+        this.rules = rules;
     }
 
     TimeSearch.Result search(TimeSearch search) {
@@ -59,6 +63,9 @@ final class LogTimeSearch {
             try {
                 read = segment.search(request);
             } catch (InvalidBatchException e) {
+                if (!rules.keeps(SafetyRule.SEARCH_REMEMBERS_DAMAGE)) {
+                    throw e;
+                }
                 read = checked.search(view, segment, request, truncations);
             }
             if (read == null) {

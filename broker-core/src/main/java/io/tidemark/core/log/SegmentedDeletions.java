@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.model.SafetyRules;
 import io.tidemark.core.log.cleaner.internal.CensusRequest;
 import io.tidemark.core.log.cleaner.internal.CleanerDeletions;
 import io.tidemark.core.log.cleaner.internal.DeletionHold;
@@ -107,6 +108,11 @@ final class SegmentedDeletions implements CleanerDeletions {
     public void holdFrom(long delivered, long copied) {
         deliveredBelow = delivered;
         copiedBelow = copied;
+    }
+
+    @Override
+    public SafetyRules rules() {
+        return context.rules();
     }
 
     @Override

@@ -82,7 +82,7 @@ final class SegmentedLog implements Log {
         this.flushes = new FlushTrigger(state, () -> context.flusher().request(this));
         this.forcer = new LogForcer(state, epochWriter, snapshots, flushes);
         this.reader = new LogReader(state);
-        this.timeSearch = new LogTimeSearch(state);
+        this.timeSearch = new LogTimeSearch(state, context.rules());
         this.scrub = new SegmentScrubber(state);
         LogRoller roller = new LogRoller(state, swap, deletion, snapshots, forcer);
         SegmentAges ages = new SegmentAges(context.randomness());

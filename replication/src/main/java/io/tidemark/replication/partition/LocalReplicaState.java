@@ -310,6 +310,10 @@ final class LocalReplicaState {
                     : new FollowerStep.Refused(refused.error(), refused.message());
         }
         long logEnd = log.end().offset();
+        if (!settings.rules().keeps(SafetyRule.FOLLOWER_KEEPS_HIGH_WATERMARK)) {
+            highWatermark.forgetPosition();
+            highWatermark.clampTo(log.startOffset(), result.highWatermark());
+        }
         highWatermark.followTo(FollowerRole.highWatermark(highWatermark.offset(), result.highWatermark(), logEnd));
         if (highWatermark.position() == LogOffset.UNKNOWN_POSITION
                 || log.truncations() != published.view().truncations()) {

@@ -1,5 +1,7 @@
 package io.tidemark.core.log.cleaner;
 
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.core.log.cleaner.internal.DeletionHold;
 import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.record.BatchCompactor;
@@ -34,6 +36,7 @@ final class BatchFilter {
     private final Bounds bounds;
     private final CleaningStats stats;
     private final CleanedTransactions transactions;
+    private final boolean keepsQuietKeys;
 
     /**
      * Where and when.
@@ -71,12 +74,13 @@ final class BatchFilter {
         }
     }
 
-    BatchFilter(CleanableLog.Source source, OffsetMap map, Bounds bounds, CleaningStats stats) {
+    BatchFilter(CleanableLog.Source source, OffsetMap map, Bounds bounds, CleaningStats stats, SafetyRules rules) {
         this.source = source;
         this.map = map;
         this.bounds = bounds;
         this.stats = stats;
         this.transactions = new CleanedTransactions(source.transactions());
+        this.keepsQuietKeys = rules.keeps(SafetyRule.CLEANER_KEEPS_QUIET_KEYS);
     }
 
     /** What is left of the batch. Batches come in the order of the log. */
@@ -148,7 +152,7 @@ final class BatchFilter {
             stats.keyless();
             return false;
         }
-        return !map.knowsLater(key, offset);
+        return !map.knowsLater(key, offset) && (keepsQuietKeys || offset >= bounds.cleanBelow());
     }
 
     private Life lifeOfTombstone(RecordBatch batch, long offset) {

@@ -1,10 +1,16 @@
 package io.tidemark.core.log.cleaner.internal;
 
+import io.tidemark.model.SafetyRules;
 import java.util.Optional;
 
 /** The cleaner's side of {@link LogDeletions}. Thread-safe. */
 public interface CleanerDeletions extends LogDeletions {
     CleanerDeletions NONE = new CleanerDeletions() {};
+
+    /** All but the faults that the simulator has planted. */
+    default SafetyRules rules() {
+        return SafetyRules.ALL;
+    }
 
     /**
      * To be called before a pass replaces segments. Raises {@link #cleanedBelow()}, and {@link #forgottenBelow()} durably, unless the log
