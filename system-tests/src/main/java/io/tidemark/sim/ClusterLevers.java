@@ -1,5 +1,9 @@
 package io.tidemark.sim;
 
+import java.util.TreeSet;
+import java.util.SortedSet;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.ElectionType;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
@@ -118,9 +122,28 @@ public final class ClusterLevers {
 
     /** Asks for another minimum of in-sync replicas. */
     public void minInsyncReplicas(int replicas) {
-        cluster.world().note("set min.insync.replicas to " + replicas);
+        configure("min.insync.replicas", Integer.toString(replicas));
+    }
+
+    /** Lets the controller elect any replica of the main topic when none that has all records is left. */
+    public void allowUnclean() {
+        cluster.checks().allowUnclean(SimCluster.PARTITION.topic());
+        configure("unclean.leader.election.enable", "true");
+    }
+
+    /** Asks for such an election once. */
+    public void electUnclean() {
+        cluster.checks().allowUnclean(SimCluster.PARTITION.topic());
+        SortedSet<TopicPartition> all = new TreeSet<>(cluster.checks().partitions());
+        all.removeIf(partition -> !partition.topic().equals(SimCluster.PARTITION.topic()));
+        cluster.ask(token ->
+                new ClusterEvent.ElectionRequested(token, ElectionType.UNCLEAN, all, ClusterEvent.Effect.APPLIED));
+    }
+
+    private void configure(String key, String value) {
+        cluster.world().note("set " + key + " to " + value);
         SortedMap<String, String> configs = new TreeMap<>();
-        configs.put("min.insync.replicas", Integer.toString(replicas));
+        configs.put(key, value);
         cluster.ask(token -> new ClusterEvent.TopicConfigsRequested(token, SimCluster.PARTITION.topic(), configs));
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.sim.check;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.tidemark.model.Member;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
@@ -49,6 +51,7 @@ final class Accountable {
     private final NavigableMap<Long, Entry> current = new TreeMap<>();
     private final List<Entry> inOrder = new ArrayList<>();
     private final List<BatchMark> replaced = new ArrayList<>();
+    private final Set<RecordMark> overruled = new LinkedHashSet<>();
     private final List<PartitionState> states = new ArrayList<>();
     /** The committed tombstones, by key. Only looked up, and empty unless they are removed within the run. */
     private final Map<String, NavigableSet<Long>> tombstones = new HashMap<>();
@@ -272,6 +275,23 @@ final class Accountable {
         return leaderEpoch < uncleanEpoch;
     }
 
+    /** The leader of an {@link #isOverruled overruled} epoch shows the batch below its high watermark. */
+    void committedInVain(BatchMark batch) {
+        for (RecordMark record : batch.records()) {
+            if (!isCommitted(record)) {
+                overruled.add(record);
+            }
+        }
+    }
+
+    boolean wasCommittedInVain(RecordMark record) {
+        return overruled.contains(record);
+    }
+
+    private boolean isCommitted(RecordMark record) {
+        return at(record.offset()).filter(batch -> batch.records().contains(record)).isPresent();
+    }
+
     /** A disaster took what the machine had of those batches. */
     void destroyed(int brokerId, Predicate<BatchMark> isLost) {
         long bit = bit(brokerId);
@@ -314,9 +334,10 @@ final class Accountable {
             return batch;
         }
         List<RecordMark> owed = new ArrayList<>(batch.records());
-        inOrder.subList(index + 1, inOrder.size()).stream()
+        Stream<RecordMark> excused = inOrder.subList(index + 1, inOrder.size()).stream()
                 .filter(later -> later.excused || later.isGivenUp)
-                .flatMap(later -> later.batch.records().stream())
+                .flatMap(later -> later.batch.records().stream());
+        Stream.concat(excused, overruled.stream())
                 .forEach(lost -> owed.removeIf(
                         record -> record.offset() < lost.offset() && Objects.equals(record.key(), lost.key())));
         owed.removeIf(isCompactedElsewhere);
@@ -325,8 +346,9 @@ final class Accountable {
 
     /** The committed records that any replica may lack: those that are excused, and those that {@link #stillOwed} leaves out. */
     List<RecordMark> notOwed() {
-        List<RecordMark> gone = new ArrayList<>();
-        if (excusedBatches > 0 || wasTruncated()) {
+        List<RecordMark> gone = new ArrayList<>(overruled);
+        gone.removeIf(this::isCommitted);
+        if (excusedBatches > 0 || wasTruncated() || !overruled.isEmpty()) {
             for (int index = 0; index < size(); index++) {
                 List<RecordMark> owed =
                         isExcused(index) ? List.of() : stillOwed(index).records();

@@ -29,6 +29,10 @@ final class CommittedOnce implements Invariant {
             PartitionState confirmed = mirror.state();
             if (confirmed != null && look.binds(mirror.partition(), confirmed.leaderEpoch())) {
                 check(mirror, confirmed, look.accountable(mirror.partition()));
+            } else if (confirmed != null && mirror.leads()) {
+                mirror.batches().stream()
+                        .filter(batch -> batch.lastOffset() < mirror.highWatermark())
+                        .forEach(look.accountable(mirror.partition())::committedInVain);
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.tidemark.sim.check;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.tidemark.core.log.Log;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -16,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class Mirrors {
     private final Observed observed;
     private final Function<TopicPartition, Cleanup> cleanup;
-    private final SortedMap<TopicPartition, SortedMap<Integer, ReplicaMirror>> byPartition = new TreeMap<>();
+    // Hashed, since every event looks up each partition several times.
+    private final Map<TopicPartition, SortedMap<Integer, ReplicaMirror>> byPartition = new LinkedHashMap<>();
     private final List<Machine> machines;
-    private final SortedMap<TopicPartition, SortedMap<Integer, LiveReplica>> replicas = new TreeMap<>();
+    private final Map<TopicPartition, SortedMap<Integer, LiveReplica>> replicas = new LinkedHashMap<>();
     private final SortedSet<Integer> restarted = new TreeSet<>();
 
     /** What ran on a machine at the last look, and how far it was. */

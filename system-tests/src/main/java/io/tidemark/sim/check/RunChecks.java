@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import java.util.stream.Stream;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
@@ -254,25 +255,14 @@ public final class RunChecks {
                 .sum();
     }
 
-    /** By partition, the offsets of the records that are excused. */
-    public SortedMap<TopicPartition, SortedSet<Long>> excusedRecords() {
-        SortedMap<TopicPartition, SortedSet<Long>> excused = new TreeMap<>();
-        accountable.forEach((partition, each) -> {
-            if (each.excusedBatches() > 0) {
-                excused.put(partition, each.excused());
-            }
-        });
-        return excused;
-    }
-
     /** The committed records whose loss is excused, and those that compaction was free to remove for one of them. */
     public List<RecordMark> notOwed(TopicPartition partition) {
         return Objects.requireNonNull(accountable.get(partition)).notOwed();
     }
 
-    /** Whether a replica may show records below its high watermark that {@link #committed(TopicPartition, int)} lacks. */
-    public boolean hadUnclean(TopicPartition partition) {
-        return states.hadUnclean(partition);
+    /** Whether a leader committed the record after an unclean election had replaced it; {@link #committed(TopicPartition, int)} lacks those. */
+    public boolean wasCommittedInVain(TopicPartition partition, RecordMark record) {
+        return Objects.requireNonNull(accountable.get(partition)).wasCommittedInVain(record);
     }
 
     /** Whether a disaster excuses that this record is gone. */
@@ -342,20 +332,26 @@ public final class RunChecks {
     }
 
     /** Whether a leader cannot read a committed batch of which disasters took all other copies that were answered for. */
-    public boolean isLastCopyDamaged() {
-        for (TopicPartition partition : states.partitions()) {
-            for (ReplicaMirror mirror : mirrors.of(partition)) {
-                if (mirror.wasDamaged()
-                        && mirror.leads()
-                        && !mirror.scrub()
+    public boolean isLastCopyDamaged(TopicPartition partition) {
+        return damaged(partition)
+                .anyMatch(mirror -> mirror.leads()
                         && Objects.requireNonNull(accountable.get(partition))
                                 .answerable(mirror.damagedFrom())
-                                .isEmpty()) {
-                    return true;
-                }
-            }
-        }
-        return false;
+                                .isEmpty());
+    }
+
+    /** Whether an assigned replica still has a flipped bit. */
+    public boolean isDamaged(TopicPartition partition) {
+        return damaged(partition).findAny().isPresent();
+    }
+
+    private Stream<ReplicaMirror> damaged(TopicPartition partition) {
+        PartitionState state = states.recorded(partition);
+        // All are scrubbed, whichever the caller stops at.
+        return mirrors.of(partition).stream()
+                .filter(mirror -> state != null && state.isReplica(mirror.brokerId()) && !mirror.scrub())
+                .toList()
+                .stream();
     }
 
     /** Compares all replicas that run, as they are on disk; for the end of a run, when all have caught up. */

@@ -57,8 +57,8 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
             words += " --mirrored-one-in 1";
             mix = mix.withMirroredOneIn(1);
         }
-        if (rule == SafetyRule.DAMAGED_LEADER_HOLDS_READERS) {
-            // The ordinary mix flips no bits.
+        if (rule == SafetyRule.DAMAGED_LEADER_HOLDS_READERS || rule == SafetyRule.SEARCH_REMEMBERS_DAMAGE) {
+            // Few plans of the ordinary mix flip a bit.
             words += " --faults network,process,operator,damage"
                     + " --groups-one-in 0 --transactions-one-in 0 --tiered-one-in 0 --mirrored-one-in 0";
             mix = Mix.DAMAGE.with(rules);

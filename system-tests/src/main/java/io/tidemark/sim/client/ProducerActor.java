@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProducerActor {
     private static final int MOST_AT_ONCE = 5;
-    private static final int KEYS = 5;
+    private static final int BUSY_KEYS = 5;
+    private static final int QUIET_KEYS = 20;
+    private static final int QUIET_ONE_IN = 10;
     private static final int LONGEST_DOWN_MS = 500;
     private static final Duration LINGER = Duration.ofMillis(1);
     /** Each record in a batch of its own: several are in flight at once. */
@@ -74,6 +76,12 @@ final class ProducerActor {
         };
         boolean isIdempotent = plan.idempotence() == ProducerConfig.Idempotence.ON;
         return new SendMode(acks, isIdempotent ? SendMode.Idempotence.ON : SendMode.Idempotence.OFF);
+    }
+
+    /** A quiet key's last record has to survive several passes of the cleaner. */
+    private int drawKey() {
+        int drawn = choices.nextInt(QUIET_KEYS * QUIET_ONE_IN);
+        return drawn < QUIET_KEYS ? BUSY_KEYS + drawn : drawn % BUSY_KEYS;
     }
 
     int id() {
@@ -194,7 +202,7 @@ final class ProducerActor {
             for (int i = 0; i < count; i++) {
                 long value = plan.id() * RecordValues.OF_ONE_CLIENT + records;
                 records++;
-                long key = settings.keys() == Keys.NONE ? Send.NO_RECORD_KEY : choices.nextInt(KEYS);
+                long key = settings.keys() == Keys.NONE ? Send.NO_RECORD_KEY : drawKey();
                 sends.add(new Send(plan.partition(), value, Send.UNKNOWN_OFFSET, key));
             }
             return sends;

@@ -5,7 +5,7 @@ import java.util.List;
 /** A reason for which a run accepts what would otherwise be a violation. {@code docs/testing/simulation-excuses.md} explains each. */
 public enum Excuse {
     LOST_COPIES(18, Checked.TRUNCATIONS),
-    UNCLEAN_ELECTION(5, Checked.TRUNCATIONS, Checked.FOLLOWER_READS),
+    UNCLEAN_ELECTION(11, Checked.TRUNCATIONS),
     UNDETECTED_RESTORE(0.5, Checked.TRUNCATIONS),
     HIDDEN_COMMIT(0.1, Checked.TRUNCATIONS),
     REPEATED_EPOCHS(0.8, Checked.EPOCHS),
@@ -15,7 +15,8 @@ public enum Excuse {
     LOST_TXN_RECORDS(1.5, Checked.TXN_READS, Checked.TXNS_SETTLE),
     LOST_TXN_OFFSETS(0.3, Checked.TXN_OFFSETS),
     LOSS_IN_TIERED_LOG(9, Checked.TIER_READS),
-    LAST_COPY_DAMAGED(0.1),
+    LAST_COPY_DAMAGED(0.6),
+    ONLY_REPLICA_DAMAGED(0.1),
     DIVERGED_TIER(0.3),
     FENCED_TIER(0.1);
 

@@ -17,7 +17,7 @@ public enum FaultFamily {
     STORE,
     /** The source of a mirror. */
     SOURCE,
-    /** Bits that turn over on disks. Not in the ordinary mix: reads of an active segment are not checked, and runs show that. */
+    /** Bits that flip in sealed segments. */
     DAMAGE;
 
     /** As the command line has it. */

@@ -63,7 +63,6 @@ public final class FaultMix {
             new Kind(12, FaultFamily.DISK, draw -> new DiskFault.PowerLoss(draw.machines(), draw.downMs())),
             new Kind(3, FaultFamily.DISK, FaultMix::failIo),
             new Kind(4, FaultFamily.DISK, draw -> new DiskFault.Wipe(draw.target(), draw.downMs())),
-            new Kind(5, FaultFamily.DAMAGE, draw -> new DiskFault.FlipBits(draw.target())),
             new Kind(2, FaultFamily.DISK, FaultMix::diskFull),
             new Kind(2, FaultFamily.DISK, FaultMix::slowForce),
             new Kind(5, FaultFamily.ZOOKEEPER, draw -> new ZooKeeperFault.Cut(draw.target(), draw.lastsMs())),
@@ -121,9 +120,10 @@ public final class FaultMix {
         SimPlan monitored = mix.families().containsAll(UnresponsiveMix.FAMILIES)
                 ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
                 : restoring;
+        SimPlan damaged = DamageMix.over(monitored, mix, chance.fork("damage"));
         return MirrorMix.isDrawn(mix, chance.fork("mirrored"))
-                ? withMirror(monitored, mix, chance)
-                : withWorkloads(monitored, mix, chance);
+                ? withMirror(damaged, mix, chance)
+                : withWorkloads(UncleanMix.over(damaged, mix, chance.fork("unclean")), mix, chance);
     }
 
     private static SimPlan withMirror(SimPlan plan, Mix mix, SeededRandomness chance) {

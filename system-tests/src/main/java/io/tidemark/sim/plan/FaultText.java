@@ -61,6 +61,9 @@ public final class FaultText {
                 w -> new ClockFault.WrongClock(w.target(), w.number("minutes", -MOST_MINUTES, MOST_MINUTES), lasts(w)));
         readers.put("transfer", w -> new OperatorRequest.Transfer(w.target()));
         readers.put("min-isr", w -> new OperatorRequest.MinIsr(w.number(1, MOST_BROKERS)));
+        for (OperatorRequest.Plain request : OperatorRequest.Plain.values()) {
+            readers.put(request.text(), w -> request);
+        }
         readers.put("deletions", FaultText::deletions);
         readers.put("reassign", FaultText::reassign);
         readers.put("reassign-all", w -> new MoveRequest.ReassignAll(reassign(w)));

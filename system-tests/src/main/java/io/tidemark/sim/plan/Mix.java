@@ -28,9 +28,9 @@ public record Mix(
         int transactionsOneIn,
         int tieredOneIn,
         int mirroredOneIn) {
-    /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
+    /** The ordinary mix: every family, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
-            new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
+            new TreeSet<>(EnumSet.allOf(FaultFamily.class)),
             6,
             SafetyRules.ALL,
             TruncationMode.LEADER_EPOCH,

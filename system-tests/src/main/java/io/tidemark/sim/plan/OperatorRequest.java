@@ -2,11 +2,26 @@ package io.tidemark.sim.plan;
 
 import java.util.Locale;
 
-/** What an operator asks of the controller, whoever that is. */
+/** What an operator asks of the cluster. */
 public sealed interface OperatorRequest extends SimFault {
     @Override
     default FaultFamily family() {
         return FaultFamily.OPERATOR;
+    }
+
+    /** A request about the main topic that takes no argument. */
+    enum Plain implements OperatorRequest {
+        /** Sets {@code unclean.leader.election.enable}. */
+        ALLOW_UNCLEAN,
+        /** Asks for one unclean election in each partition that has no leader. */
+        ELECT_UNCLEAN,
+        /** Looks up offsets by time, at the first partition's leader. */
+        SEARCH_BY_TIME;
+
+        @Override
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     /** @param to member of the in-sync set that is to lead */

@@ -1,5 +1,7 @@
 package io.tidemark.sim.plan;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
 import io.tidemark.model.SafetyRules;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +76,13 @@ public record SimPlan(
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
         return with(copy -> copy.faults = other);
+    }
+
+    /** The same with these faults too, all in the order of their times. */
+    SimPlan withMoreFaults(List<TimedFault> added) {
+        return withFaults(Stream.concat(faults.stream(), added.stream())
+                .sorted(Comparator.comparingLong(TimedFault::atMs))
+                .toList());
     }
 
     /** The same with other clients. */

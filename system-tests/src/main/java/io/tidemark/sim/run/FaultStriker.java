@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.TimeSearches;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.runtime.Cancellable;
@@ -358,6 +359,12 @@ final class FaultStriker {
         } else if (request instanceof OperatorRequest.MinIsr minIsr) {
             others++;
             levers.minInsyncReplicas(minIsr.replicas());
+        } else if (request == OperatorRequest.Plain.ALLOW_UNCLEAN) {
+            levers.allowUnclean();
+        } else if (request == OperatorRequest.Plain.ELECT_UNCLEAN) {
+            levers.electUnclean();
+        } else if (request == OperatorRequest.Plain.SEARCH_BY_TIME) {
+            TimeSearches.run(cluster);
         }
     }
 

@@ -114,9 +114,6 @@ final class FollowerReadCheck implements Racks.Observer {
             throw new Violation(POSITION, "F2: " + who + " rejects a position that the leader would serve");
         }
         records += given.records.size();
-        if (cluster.checks().hadUnclean(given.partition)) {
-            return;
-        }
         Committed known = committed.computeIfAbsent(given.partition, unseen -> new Committed());
         for (BatchMark batch : cluster.checks().committed(given.partition, known.batches)) {
             known.batches++;
@@ -127,7 +124,7 @@ final class FollowerReadCheck implements Racks.Observer {
             // A mirror's leader may have copied the batch again, after the source compacted it.
             boolean isEarlierCopy =
                     record.offset() < known.endOffset && cluster.checks().isCompactedElsewhere(given.partition, record);
-            if (!known.records.contains(record) && !isEarlierCopy) {
+            if (!known.records.contains(record) && !isEarlierCopy && !cluster.checks().wasCommittedInVain(given.partition, record)) {
                 throw new Violation(COMMITTED, "F1: " + who + " gives " + record + ", which is not committed");
             }
         }

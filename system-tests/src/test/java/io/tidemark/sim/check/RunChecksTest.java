@@ -181,7 +181,7 @@ final class RunChecksTest {
         // then
         assertThat(before).isZero();
         assertThat(checks.excused()).isEqualTo(1);
-        assertThat(checks.excusedRecords().get(PARTITION)).containsExactly(0L);
+        assertThat(checks.notOwed(PARTITION)).extracting(RecordMark::offset).containsExactly(0L);
     }
 
     // I12: a copy that was forced is there, and whoever leads without it is found
@@ -251,7 +251,7 @@ final class RunChecksTest {
 
         checks.damaged(BROKER, PARTITION, 1);
 
-        assertThat(checks.excusedRecords().get(PARTITION)).containsExactly(1L);
+        assertThat(checks.notOwed(PARTITION)).extracting(RecordMark::offset).containsExactly(1L);
     }
 
     // Fails if: RunChecks.afterEvent takes what did not move for changed

@@ -1,5 +1,7 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.plan.PlanText;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.SafetyRule;
@@ -50,15 +52,24 @@ final class FollowerReadRunTest {
                 .isEmpty();
     }
 
-    // F2. Fails if: FollowerReadCheck accepts CORRUPT_MESSAGE from a leader that has a successor
-    @Test
-    void shouldFindADamagedLeaderThatFailsItsReaders() {
-        long seed = 35;
-        Mix planted = Mix.DAMAGE.with(SafetyRules.without(SafetyRule.DAMAGED_LEADER_HOLDS_READERS));
+    // F2. Fails if: a check accepts CORRUPT_MESSAGE from a leader that has a successor
+    @ParameterizedTest
+    @CsvSource({
+        "DAMAGED_LEADER_HOLDS_READERS, ReaderFindsSoundReplica, racks, 429",
+        "SEARCH_REMEMBERS_DAMAGE, SearchFindsSoundReplica, search-by-time, 51"
+    })
+    void shouldFindADamagedLeaderThatFailsItsReaders(SafetyRule waived, String check, String statement, long recorded) {
+        Mix planted = Mix.DAMAGE.with(SafetyRules.without(waived));
 
-        assertThat(new SimRun(FaultMix.draw(seed, planted), Trace.OFF).run().violated())
-                .as("seed %d", seed)
-                .contains("ReaderFindsSoundReplica");
+        long seed = LongStream.range(recorded, recorded + 2_000)
+                .mapToObj(each -> FaultMix.draw(each, planted))
+                .filter(plan -> Stream.of("flip-bits leader", statement).allMatch(PlanText.write(plan)::contains))
+                .filter(plan -> new SimRun(plan, Trace.OFF).run().violated().equals(Optional.of(check)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + check + " in 2,000 seeds"))
+                .seed();
+
+        System.out.println(waived + " is found by seed " + seed);
         assertThat(new SimRun(FaultMix.draw(seed, Mix.DAMAGE), Trace.OFF).run().violated())
                 .as("seed %d without the fault", seed)
                 .isEmpty();

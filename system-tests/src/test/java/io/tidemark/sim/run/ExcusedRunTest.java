@@ -1,0 +1,118 @@
+package io.tidemark.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.SafetyRule;
+import io.tidemark.sim.Trace;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.plan.PlanText;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** An excuse covers what its cause can reach, so a planted fault is found in a run that has used one. */
+final class ExcusedRunTest {
+    private static final int SEEDS = 60;
+    private static final Predicate<RunResult> AFTER_A_LOSS = result -> result.counts().excused() > 0;
+
+    private static final String BLACKOUT = "at 150ms power-loss 1 2 3 down 20ms\n";
+
+    private static final String UNCLEAN_ELECTION = """
+            at 100ms stop 3 down 900ms
+            at 990ms crash 1 down 1100ms
+            at 990ms crash 2 down 1100ms
+            at 1900ms elect-unclean
+            """;
+
+    @Test
+    void shouldFindADuplicateInTheHistoryAfterALoss() {
+        String faults = BLACKOUT + "at 1500ms drop leader -> 100 permille 300 for 1000ms\n";
+
+        assertFound(SafetyRule.RETRY_IS_RECOGNIZED, "history_duplicate", plan("delete", faults), AFTER_A_LOSS);
+    }
+
+    @Test
+    void shouldFindAFallingHighWatermarkAfterARestore() {
+        String faults = """
+                at 0ms zk-backup
+                at 1ms zk-restore announced down 20ms
+                at 2500ms slow leader -> 2 delay 60ms for 500ms
+                at 2800ms transfer 2
+                at 3200ms slow leader -> 3 delay 60ms for 500ms
+                at 3500ms transfer 3
+                """;
+
+        assertFound(SafetyRule.FOLLOWER_KEEPS_HIGH_WATERMARK, "MarksInOrder", plan("delete", faults), any -> true);
+    }
+
+    @Test
+    void shouldFindAnEarlyCommitAfterAnUncleanElection() {
+        String faults = UNCLEAN_ELECTION + """
+                at 2800ms isolate follower for 900ms
+                at 3000ms zk-pause for 500ms
+                """;
+
+        assertFound(SafetyRule.SHRINK_WHEN_CONFIRMED, "InSyncHolds", plan("delete", faults), AFTER_A_LOSS);
+    }
+
+    @Test
+    void shouldFindAnUncommittedReadAtAFollowerAfterALoss() {
+        String faults = "racks 3\n" + BLACKOUT;
+
+        assertFound(
+                SafetyRule.FOLLOWER_SERVES_COMMITTED,
+                FollowerReadCheck.COMMITTED,
+                plan("delete", faults),
+                AFTER_A_LOSS);
+    }
+
+    @Test
+    void shouldCompareCompactedReplicasAfterALoss() {
+        String faults = BLACKOUT + "at 3000ms isolate follower for 900ms\n";
+
+        assertFound(SafetyRule.CLEANER_KEEPS_QUIET_KEYS, "ReplicasEqual", plan("compact", faults), AFTER_A_LOSS);
+    }
+
+    // Fails if: LastCopyOperator does nothing; a corrupt leader is not repaired once another has been elected
+    @Test
+    void shouldJudgeARunWhoseLastCopyWasDamaged() {
+        RunResult result = run(1, plan("delete", """
+                at 0ms transfer 1
+                at 1000ms wipe 2 down 1000ms
+                at 1000ms wipe 3 down 1000ms
+                at 1900ms flip-bits 1
+                """));
+
+        assertThat(result).isInstanceOf(RunResult.Clean.class);
+        assertThat(result.counts().judged().excuses()).containsKey(Excuse.LAST_COPY_DAMAGED);
+    }
+
+    private static String plan(String cleanup, String faults) {
+        return "brokers 3 segment.bytes 1024 cleanup " + cleanup + """
+                 session 600ms lag 300ms checkpoint 500ms
+                client 100 acks all idempotence on partition 0 rate 30
+                client 101 acks all idempotence on partition 0 rate 30
+                length 4000ms
+                """ + faults;
+    }
+
+    private static void assertFound(SafetyRule waived, String check, String plan, Predicate<RunResult> hasCause) {
+        long seed = LongStream.rangeClosed(1, SEEDS)
+                .filter(each -> {
+                    RunResult result = run(each, plan + "without " + waived);
+                    System.out.println(waived + ", seed " + each + ": " + result.violated());
+                    return result.violated().equals(Optional.of(check)) && hasCause.test(result);
+                })
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + check + " in " + SEEDS + " seeds"));
+
+        assertThat(run(seed, plan)).as("seed %d without the fault", seed).isInstanceOf(RunResult.Clean.class);
+    }
+
+    private static RunResult run(long seed, String plan) {
+        PlanText.Parsed parsed = PlanText.parse("seed " + seed + "\n" + plan);
+        assertThat(parsed).isInstanceOf(PlanText.Parsed.Plan.class);
+        return new SimRun(((PlanText.Parsed.Plan) parsed).plan(), Trace.OFF).run();
+    }
+}
