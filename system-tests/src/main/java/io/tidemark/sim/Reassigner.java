@@ -69,6 +69,11 @@ public final class Reassigner {
         cluster.ask(token -> new ClusterEvent.BrokerAltered(token, brokerId, action, Effect.APPLIED));
     }
 
+    /** Ends every drain that was asked for. */
+    public void undrainAll() {
+        List.copyOf(everDrained).forEach(id -> alterBroker(id, BrokerAction.UNDRAIN));
+    }
+
     /** Asks for one more partition. No client writes to it. */
     public void addPartition() {
         int total = (int) ofTopic().count() + 1;
@@ -102,7 +107,7 @@ public final class Reassigner {
             alter(new ReassignmentAction.Resume());
         }
         if (!underWay().isEmpty()) {
-            List.copyOf(everDrained).forEach(id -> alterBroker(id, BrokerAction.UNDRAIN));
+            undrainAll();
         }
         var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
     }

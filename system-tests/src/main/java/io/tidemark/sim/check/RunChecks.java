@@ -1,6 +1,5 @@
 package io.tidemark.sim.check;
 
-import java.util.stream.Stream;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
@@ -333,25 +332,20 @@ public final class RunChecks {
 
     /** Whether a leader cannot read a committed batch of which disasters took all other copies that were answered for. */
     public boolean isLastCopyDamaged(TopicPartition partition) {
-        return damaged(partition)
+        return damaged(partition).stream()
                 .anyMatch(mirror -> mirror.leads()
                         && Objects.requireNonNull(accountable.get(partition))
                                 .answerable(mirror.damagedFrom())
                                 .isEmpty());
     }
 
-    /** Whether an assigned replica still has a flipped bit. */
+    /** Whether a copy still has a flipped bit. That includes a stray one, which a restore may yet assign. */
     public boolean isDamaged(TopicPartition partition) {
-        return damaged(partition).findAny().isPresent();
+        return !damaged(partition).isEmpty();
     }
 
-    private Stream<ReplicaMirror> damaged(TopicPartition partition) {
-        PartitionState state = states.recorded(partition);
-        // All are scrubbed, whichever the caller stops at.
-        return mirrors.of(partition).stream()
-                .filter(mirror -> state != null && state.isReplica(mirror.brokerId()) && !mirror.scrub())
-                .toList()
-                .stream();
+    private List<ReplicaMirror> damaged(TopicPartition partition) {
+        return mirrors.of(partition).stream().filter(mirror -> !mirror.scrub()).toList();
     }
 
     /** Compares all replicas that run, as they are on disk; for the end of a run, when all have caught up. */

@@ -16,7 +16,6 @@ public enum Excuse {
     LOST_TXN_OFFSETS(0.3, Checked.TXN_OFFSETS),
     LOSS_IN_TIERED_LOG(9, Checked.TIER_READS),
     LAST_COPY_DAMAGED(0.6),
-    ONLY_REPLICA_DAMAGED(0.1),
     DIVERGED_TIER(0.3),
     FENCED_TIER(0.1);
 

@@ -85,6 +85,11 @@ final class FaultStriker {
         reassigner.keepResuming();
     }
 
+    /** For a healed cluster: has an operator deal with a flipped bit in a last copy. Lets time pass. */
+    void repairDamage() {
+        new LastCopyOperator(cluster, reassigner).repair();
+    }
+
     /** Whether reassignments have ended and left nothing behind. */
     boolean areMovesDone() {
         return reassigner.isDone();

@@ -1,5 +1,8 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.Reassigner;
+import java.util.Objects;
+import java.util.List;
 import static io.tidemark.sim.SimCluster.PARTITION;
 
 import io.tidemark.model.PartitionState;
@@ -13,11 +16,14 @@ import java.time.Duration;
 final class LastCopyOperator {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final long UNTHROTTLED = 0;
 
     private final SimCluster cluster;
+    private final Reassigner reassigner;
     private final RunChecks checks;
 
-    LastCopyOperator(SimCluster cluster) {
+    LastCopyOperator(SimCluster cluster, Reassigner reassigner) {
+        this.reassigner = reassigner;
         this.cluster = cluster;
         this.checks = cluster.checks();
     }
@@ -30,22 +36,12 @@ final class LastCopyOperator {
         }
     }
 
-    /** Whether the damage is in the partition's only replica, so that nobody can take over. */
-    boolean isBeyondRepair() {
-        return !hasFollowers() && checks.isLastCopyDamaged(PARTITION);
-    }
-
-    private boolean hasFollowers() {
-        PartitionState state = checks.recorded(PARTITION);
-        return state != null && state.replicas().size() > 1;
-    }
-
     private boolean staysStuck() {
         for (long left = LIMIT.dividedBy(PATIENCE); left > 0 && checks.isDamaged(PARTITION); left--) {
             boolean wasStuck = checks.isLastCopyDamaged(PARTITION);
             cluster.world().runUntil(() -> !checks.isDamaged(PARTITION), PATIENCE);
             if (wasStuck && checks.isLastCopyDamaged(PARTITION)) {
-                return hasFollowers();
+                return true;
             }
         }
         return false;
@@ -53,6 +49,11 @@ final class LastCopyOperator {
 
     private void replace(int leader) {
         cluster.world().note("the operator gives up the corrupt copy on broker " + leader);
+        reassigner.undrainAll();
+        if (recorded().replicas().size() == 1) {
+            reassigner.reassign(List.of(leader, leader % cluster.brokerIds().size() + 1), UNTHROTTLED);
+            cluster.run(PATIENCE);
+        }
         cluster.stopCleanly(leader);
         cluster.await("the corrupt leader has stopped", () -> !cluster.isRunning(leader), LIMIT);
         cluster.run(PATIENCE);
@@ -62,7 +63,10 @@ final class LastCopyOperator {
     }
 
     private boolean isLedByOtherThan(int brokerId) {
-        PartitionState state = checks.recorded(PARTITION);
-        return state != null && state.hasLeader() && state.leader() != brokerId;
+        return recorded().hasLeader() && recorded().leader() != brokerId;
+    }
+
+    private PartitionState recorded() {
+        return Objects.requireNonNull(checks.recorded(PARTITION));
     }
 }

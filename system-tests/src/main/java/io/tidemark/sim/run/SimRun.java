@@ -65,7 +65,6 @@ public final class SimRun {
     private final ClientSite site;
     private final FaultStriker striker;
     private final FollowerReadCheck followerReads;
-    private final LastCopyOperator lastCopies;
     private final SimQuotas quotas;
     private final Workload workload;
     private final GroupWorkload groups;
@@ -86,7 +85,6 @@ public final class SimRun {
         this.topics = tiers.map(TierWorkload::topics).orElseGet(() -> Topics.untiered(cluster));
         this.mirrors = plan.mirroring().map(mirroring -> new MirrorWorkload(cluster, plan, tiers));
         this.striker = new FaultStriker(world, cluster, tiers, mirrors);
-        this.lastCopies = new LastCopyOperator(cluster);
         this.quotas = new SimQuotas(world, cluster.hosts(), plan.quotas());
         this.site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks, quotas);
         this.workload = workload(site, plan.clients());
@@ -201,7 +199,7 @@ public final class SimRun {
         deletions.ifPresent(DeletionWorkload::stop);
         striker.end();
         cluster.healAndStart(LONGEST_DRAIN);
-        lastCopies.repair();
+        striker.repairDamage();
         drainAndJudge();
     }
 
@@ -215,7 +213,7 @@ public final class SimRun {
         striker.end();
         mirror.stop();
         cluster.healAndStart(LONGEST_DRAIN);
-        lastCopies.repair();
+        striker.repairDamage();
         cluster.await("moves have left nothing behind", () -> needsOperator() || striker.areMovesDone(), LONGEST_DRAIN);
         mirror.finish(this::needsOperator);
         if (!needsOperator()) {
@@ -274,9 +272,7 @@ public final class SimRun {
     }
 
     private Optional<Excuse> whyOperatorIsNeeded() {
-        return lastCopies.isBeyondRepair()
-                ? Optional.of(Excuse.ONLY_REPLICA_DAMAGED)
-                : tiers.flatMap(TierWorkload::whyOperatorIsNeeded);
+        return tiers.flatMap(TierWorkload::whyOperatorIsNeeded);
     }
 
     private Judged judged() {
