@@ -9,23 +9,19 @@ import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.network.Network;
 import io.tidemark.model.Endpoint;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The addresses, configuration files and command lines of a cluster's processes. */
 final class Deployment {
@@ -101,8 +97,7 @@ final class Deployment {
     private List<String> serverArguments(Host host, Path root) {
         Path config = root.resolve("conf").resolve(host + ".properties");
         List<String> command = new ArrayList<>(serverOptions(host, root.resolve("logs")));
-        serverArchive()
-                .ifPresent(archive -> command.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off")));
+        command.addAll(new Distribution(home).classPathOptions(HarnessClasses.location().toString()));
         if (host.role() == Host.Role.BROKER) {
             write(config, lines(brokerSettings(host)));
             command.addAll(plan.jvmOptions());
@@ -118,12 +113,6 @@ final class Deployment {
         }
         command.add(config.toString());
         return command;
-    }
-
-    /** The distribution's newest class-data archive. A JVM ignores one that does not fit. */
-    private Optional<File> serverArchive() {
-        File[] found = home.resolve("lib").toFile().listFiles((lib, name) -> name.matches("server-\\d+\\.jsa"));
-        return Stream.ofNullable(found).flatMap(Stream::of).max(Comparator.comparing(File::lastModified));
     }
 
     private static List<String> java(Path logs) {
@@ -146,9 +135,7 @@ final class Deployment {
                 "-Dslf4j.internal.verbosity=WARN",
                 "-Dlogback.configurationFile=" + home.resolve("conf/logback-server.xml"),
                 "-Dtidemark.log.dir=" + logs,
-                "-Dtidemark.log.name=" + host,
-                "-cp",
-                home.resolve("lib/*") + File.pathSeparator + HarnessClasses.location());
+                "-Dtidemark.log.name=" + host);
     }
 
     private Map<String, String> brokerSettings(Host host) {
@@ -161,7 +148,9 @@ final class Deployment {
         settings.put("log.cleaner.backoff.ms", "2000");
         settings.put("log.cleaner.dedupe.buffer.size", "4194304");
         settings.put("log.segment.delete.delay.ms", "5000");
-        settings.put("log.scrub.bytes.per.second", "16777216");
+        // The scrubber never rests, and the workload's small batches make each byte costly. Files are damaged only
+        // while their broker is down, and its start checks them whole.
+        settings.put("log.scrub.bytes.per.second", "1048576");
         if (plan.racks() > 0) {
             settings.put("broker.rack", new Racks(plan.racks()).of(host.id()));
         }

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.run;
 
 import io.tidemark.chaos.cluster.Cluster;
+import io.tidemark.chaos.cluster.Distribution;
 import io.tidemark.chaos.cluster.FakeTime;
 import io.tidemark.chaos.cluster.Testbed;
 import io.tidemark.chaos.libraries.Installations;
@@ -68,10 +69,7 @@ public final class ChaosRun {
         if (Files.exists(folder.root()) && (present == null || present.length > 0)) {
             throw new IllegalArgumentException(folder.root() + " is not an empty directory: each run needs its own");
         }
-        if (!Files.isRegularFile(home.resolve("bin/tidemark-server"))) {
-            throw new IllegalArgumentException(
-                    home + " is not an unpacked distribution: it has no bin/tidemark-server");
-        }
+        new Distribution(home).require();
         schedule.cluster().requireRights(System.getProperty("user.name"));
         Workload.requireLibrary(schedule.info().workload());
         if (schedule.otherClients()) {
@@ -92,7 +90,7 @@ public final class ChaosRun {
             RunFolder.write(folder.schedule(), schedule);
             ChaosRun run = new ChaosRun(schedule, cluster, mirror, recording, progress);
             run.setUp(tier);
-            run.torture(installed);
+            run.torture(new Distribution(home), installed);
             if (schedule.cluster().hasStore()) {
                 run.say("waiting for uploads and sweeps, and verifying the tier");
                 tier.finish();
@@ -135,7 +133,7 @@ public final class ChaosRun {
         }
     }
 
-    private void torture(Installations installed) {
+    private void torture(Distribution distribution, Installations installed) {
         say("starting the workload");
         try (Observer observer = observe(cluster, recording);
                 HealthWatch health = HealthWatch.start(
@@ -145,7 +143,7 @@ public final class ChaosRun {
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
                 GroupWorkload groups =
-                        new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap);
+                        new GroupWorkload(recording, distribution, cluster.testbed().journal(), cluster::bootstrap);
                 TxnWorkload transactions = new TxnWorkload(recording);
                 OtherClients others = new OtherClients(recording);
                 QuotaOperator quotas = new QuotaOperator(cluster, recording);

@@ -20,22 +20,32 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Strikes and heals the faults of a schedule, on the calling thread, and records what really happened. */
 final class SchedulePlayer {
     /** A round waits so long for fresh records: faults on a cluster that takes none would show little. */
     private static final Duration PROGRESS_PATIENCE = Duration.ofSeconds(10);
 
+    private static final String STRIKING = "striking and healing";
+
     private final Cluster cluster;
     private final Workload workload;
     private final Observer observer;
     private final Recording recording;
     private final Consumer<String> progress;
+
+    /** Where the time went, in nanoseconds. The schedule counts only the rests, and how long the faults hold. */
+    private final Map<String, Long> spent = new LinkedHashMap<>();
+
+    private long markNanos;
 
     private record Struck(Fault fault, List<Host> hosts, ActiveFault active, long beganNanos) {}
 
@@ -50,6 +60,7 @@ final class SchedulePlayer {
 
     /** Returns with every fault healed. A cluster that does not recover between two rounds fails the run, and ends it. */
     void play(Schedule schedule, List<Round> rounds) {
+        markNanos = recording.nowNanos();
         long needed = recording.info().promises().minimum().acknowledgedRecords();
         BooleanSupplier hasEnough = () -> workload.written() >= needed;
         // Producers wait for their acknowledgements, so thin links and a busy machine lower the rate. Faults go on
@@ -58,24 +69,36 @@ final class SchedulePlayer {
             progress.accept(workload.written() + " of " + needed + " records are acknowledged; repeating rounds");
             playUntil(hasEnough, schedule, rounds);
         }
+        progress.accept(spent.entrySet().stream()
+                .map(each -> Duration.ofNanos(each.getValue()).toSeconds() + " s " + each.getKey())
+                .collect(Collectors.joining(", ", "the rounds took ", "")));
+    }
+
+    /** Books the time since the last call. */
+    private void spent(String how) {
+        long nowNanos = recording.nowNanos();
+        spent.merge(how, nowNanos - markNanos, Long::sum);
+        markNanos = nowNanos;
     }
 
     /** False if the cluster did not recover. */
     private boolean playUntil(BooleanSupplier isOver, Schedule schedule, List<Round> rounds) {
         long startNanos = recording.nowNanos();
         for (Round round : rounds) {
-            if (!recovers(cluster::isUp)) {
+            if (!recovers(cluster::isUp, "waiting for brokers to start")) {
                 return false;
             }
             long wanted = workload.acknowledged() + schedule.recordsPerSecond();
             cluster.await(() -> workload.acknowledged() >= wanted, PROGRESS_PATIENCE);
+            spent("waiting for records");
             restUntil(startNanos, round.atMs());
-            if (round.fromHealth() && !recovers(cluster::isHealthy)) {
+            if (round.fromHealth() && !recovers(cluster::isHealthy, "waiting for replicas")) {
                 return false;
             }
             // A late round moves all later ones: to catch up would squeeze out the quiet times.
             startNanos = recording.nowNanos() - Duration.ofMillis(round.atMs()).toNanos();
             playRound(round);
+            spent(STRIKING);
             if (isOver.getAsBoolean()) {
                 return true;
             }
@@ -84,9 +107,10 @@ final class SchedulePlayer {
         return true;
     }
 
-    private boolean recovers(BooleanSupplier condition) {
+    private boolean recovers(BooleanSupplier condition, String how) {
         Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
         boolean recovered = cluster.await(condition, patience);
+        spent(how);
         if (!recovered) {
             recording.expectationFailed(
                     "the cluster did not recover within " + patience.toSeconds() + " s between two rounds");
@@ -96,6 +120,7 @@ final class SchedulePlayer {
 
     private void restUntil(long startNanos, long atMs) {
         Pause.rest(Duration.ofMillis(atMs).minusNanos(recording.nowNanos() - startNanos));
+        spent("at rest");
     }
 
     private void playRound(Round round) {
@@ -106,12 +131,14 @@ final class SchedulePlayer {
         List<Struck> latestFirst = new ArrayList<>();
         long previousMs = 0;
         for (long momentMs : round.momentsMs()) {
+            spent(STRIKING);
             // Relative, so that a strike that takes long does not shorten the faults.
             Pause.rest(Duration.ofMillis(momentMs - previousMs));
             previousMs = momentMs;
             round.waits().stream()
                     .filter(wait -> wait.atMs() == momentMs)
                     .forEachOrdered(wait -> await(wait.condition(), partition, view));
+            spent("under faults");
             latestFirst.stream()
                     .filter(struck -> struck.fault().untilMs() == momentMs)
                     .forEachOrdered(this::heal);

@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 final class GroupMembers {
     private static final Duration REST = Duration.ofSeconds(3);
     private static final Duration FREEZE_TIME = GroupPlan.SESSION_TIMEOUT.plusSeconds(3);
-    private static final Duration JOIN_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration JOIN_PATIENCE = Duration.ofSeconds(45);
 
     /** A close may have to wait for a stall and for two commits that time out. */
     private static final Duration CLOSE_PATIENCE = Duration.ofMinutes(2);
@@ -58,6 +58,11 @@ final class GroupMembers {
             deck.addAll(List.of(this::closeOne, this::killOne, this::stallOne, this::freezeOne));
             Collections.shuffle(deck, random);
         }
+        // A member's first event is its first assignment; to disturb it before that would show little. Waiting for all
+        // also keeps starting JVMs from piling up on a slow machine, where they would starve a broker's start.
+        Pause.until(
+                () -> members.stream().allMatch(member -> Files.exists(folder.groupJournal(member.name()))),
+                JOIN_PATIENCE);
         Pause.rest(REST);
         deck.remove(0).run();
     }
@@ -98,11 +103,8 @@ final class GroupMembers {
         Shell.run("kill -s CONT " + member.process().pid());
     }
 
-    /** A member's first event is its first assignment; to disturb it before that would show little. */
     private Member pick() {
-        Member member = members.get(random.nextInt(members.size()));
-        Pause.until(() -> Files.exists(folder.groupJournal(member.name())), JOIN_PATIENCE);
-        return member;
+        return members.get(random.nextInt(members.size()));
     }
 
     private void replace(Member member) {

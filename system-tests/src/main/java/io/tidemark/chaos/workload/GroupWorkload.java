@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.cluster.Distribution;
 import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupEvent;
@@ -35,6 +36,7 @@ public final class GroupWorkload implements AutoCloseable {
     private static final Duration FETCH_PERIOD = Duration.ofMillis(250);
 
     private final Recording recording;
+    private final Distribution distribution;
     private final UndoJournal undo;
     private final Function<ClientKind, List<Endpoint>> bootstrap;
     private final List<TopicPartition> partitions;
@@ -47,7 +49,9 @@ public final class GroupWorkload implements AutoCloseable {
     private record Group(GroupJournal journal, GroupMembers members) {}
 
     /** Starts nothing yet. The undo journal kills the members that a broken run leaves behind. */
-    public GroupWorkload(Recording recording, UndoJournal undo, Function<ClientKind, List<Endpoint>> bootstrap) {
+    public GroupWorkload(
+            Recording recording, Distribution distribution, UndoJournal undo, Function<ClientKind, List<Endpoint>> bootstrap) {
+        this.distribution = distribution;
         this.recording = recording;
         this.undo = undo;
         this.bootstrap = bootstrap;
@@ -155,23 +159,20 @@ public final class GroupWorkload implements AutoCloseable {
                 name,
                 kind,
                 bootstrap.apply(kind == MemberKind.NATIVE ? ClientKind.NATIVE : ClientKind.KAFKA));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                // A killed JVM would leave its performance data in /tmp, and the libraries that it unpacked.
+                "-XX:-UsePerfData",
+                "-Djava.io.tmpdir=" + folder.logs(),
+                "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
+                "-Dorg.slf4j.simpleLogger.showDateTime=true"));
+        command.addAll(distribution.classPathOptions(classPath(kind)));
+        command.addAll(List.of(MemberMain.class.getName(), RunFolder.JSON.toJson(settings)));
         try {
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx128m",
-                            "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
-                            // A killed JVM would leave its performance data in /tmp, and the libraries that it
-                            // unpacked.
-                            "-XX:-UsePerfData",
-                            "-Djava.io.tmpdir=" + folder.logs(),
-                            "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
-                            "-Dorg.slf4j.simpleLogger.showDateTime=true",
-                            "-cp",
-                            classPath(kind),
-                            MemberMain.class.getName(),
-                            RunFolder.JSON.toJson(settings))
+            Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(folder.logs().resolve(name + ".out").toFile())
                     .start();
