@@ -103,6 +103,8 @@ public final class RunCheck {
         Map<String, Long> quotas = run.settings().containsKey(Throttled.SETTING) ? checkQuotas() : Map.of();
         Map<String, Long> mirror = MirrorPlan.isSource(run) ? checkMirror() : Map.of();
         Map<String, Long> sendfile = checkSendfile(totals);
+        Map<String, Long> security = checkSecurity();
+        Map<String, Long> versions = checkVersions();
         return new RunVerdict(
                 outcome(),
                 shortfalls,
@@ -116,7 +118,9 @@ public final class RunCheck {
                 quotas,
                 tiering,
                 mirror,
-                sendfile);
+                sendfile,
+                security,
+                versions);
     }
 
     private Totals totals(long comparedBatches, long recoveryMs) {
@@ -178,6 +182,8 @@ public final class RunCheck {
         Map<String, Long> counts = new LinkedHashMap<>(result.counts());
         counts.put("leader changes", (long) samples.leaderChanges());
         counts.put("batches compared", checkReplicas(Map.of()));
+        counts.putAll(checkSecurity());
+        counts.putAll(checkVersions());
         return counts;
     }
 
@@ -235,6 +241,25 @@ public final class RunCheck {
         return check.counts();
     }
 
+    private Map<String, Long> checkSecurity() {
+        if (!run.isSecure()) {
+            return Map.of();
+        }
+        SecurityCheck check = SecurityCheck.of(folder, brokers, faults);
+        findings.addAll(check.findings());
+        shortfalls.addAll(Counts.missing(check.counts()));
+        return check.counts();
+    }
+
+    private Map<String, Long> checkVersions() {
+        if (!run.hasTwoVersions()) {
+            return Map.of();
+        }
+        VersionCheck check = VersionCheck.of(samples.samples());
+        shortfalls.addAll(check.shortfalls());
+        return check.counts();
+    }
+
     private Map<String, Long> checkRacks() {
         RackTraffic traffic = RackTraffic.of(folder.samples());
         require("bytes from followers", traffic.followerBytes(), 1);
@@ -288,7 +313,7 @@ public final class RunCheck {
         return shortfalls.isEmpty() ? Outcome.PASSED : Outcome.INCONCLUSIVE;
     }
 
-    /** An interrupt leaves the faults in force unrecorded, and Ctrl-C reaches the brokers too: then nobody can be blamed. */
+    /** An interrupt leaves the faults in force unrecorded, and the brokers are killed after it: then nobody can be blamed. */
     private void checkProcesses() {
         Excuses excuses = new Excuses(faults);
         ProcessCheck processes = new ProcessCheck(folder, excuses);

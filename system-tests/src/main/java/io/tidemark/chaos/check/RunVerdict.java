@@ -22,6 +22,8 @@ import java.util.Objects;
  * @param tiering how much the tier was used; none in a run without it
  * @param mirror what was copied, and under which faults; none in a run without a mirror
  * @param sendfile how much brokers sent from files; none in a run without Kafka's clients
+ * @param security what was encrypted and refused; none in a run in plaintext
+ * @param versions what each version did; none in a run with one
  */
 public record RunVerdict(
         Outcome outcome,
@@ -36,7 +38,9 @@ public record RunVerdict(
         Map<String, Long> quotas,
         Map<String, Long> tiering,
         Map<String, Long> mirror,
-        Map<String, Long> sendfile) {
+        Map<String, Long> sendfile,
+        Map<String, Long> security,
+        Map<String, Long> versions) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
@@ -51,6 +55,8 @@ public record RunVerdict(
         tiering = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(tiering, Map.of())));
         mirror = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(mirror, Map.of())));
         sendfile = Map.copyOf(Objects.requireNonNullElse(sendfile, Map.of()));
+        security = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(security, Map.of())));
+        versions = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(versions, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -107,6 +113,8 @@ public record RunVerdict(
         addCounts(lines, "tiering", tiering);
         addCounts(lines, "mirror", mirror);
         addCounts(lines, "sendfile", sendfile);
+        addCounts(lines, "security", security);
+        addCounts(lines, "versions", versions);
         otherClients.forEach(client -> lines.add("  " + client.summary()));
         for (Finding finding : findings) {
             if (finding.illegal() > 0) {

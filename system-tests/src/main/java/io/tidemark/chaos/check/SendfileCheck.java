@@ -38,12 +38,13 @@ record SendfileCheck(RunInfo run, long sentBytes) {
         return run.workload().usesKafka() ? Map.of("bytes", sentBytes) : Map.of();
     }
 
-    /** Segments that are compacted, or rolled every few seconds, stay too small. */
+    /** Segments that are compacted, or rolled every few seconds, stay too small. What TLS encrypts is always copied. */
     private boolean isExpected(long acknowledged) {
         WorkloadPlan plan = run.workload();
         return plan.client() == ClientKind.KAFKA
                 && plan.producers().contains(ProducerKind.IDEMPOTENT)
                 && !plan.topicConfigs().containsKey("segment.ms")
+                && !run.isSecure()
                 && !TierPlan.isOn(run.settings())
                 && acknowledged >= (long) RECORDS_PER_BROKER * plan.brokers();
     }

@@ -3,6 +3,7 @@ package io.tidemark.chaos.cli;
 import io.tidemark.chaos.check.RunCheck;
 import io.tidemark.chaos.check.RunVerdict;
 import io.tidemark.chaos.check.UnavailabilityTable;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.report.Report;
@@ -55,6 +56,7 @@ public final class ChaosMain {
     public static void main(String[] arguments) {
         // Kafka's clients log every fault that they meet; the history has their errors.
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.org.apache.kafka", "off");
+        Login.avoidDns();
         System.exit(commandLine().execute(arguments));
     }
 

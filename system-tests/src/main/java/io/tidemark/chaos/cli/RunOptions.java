@@ -8,6 +8,7 @@ import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.chaos.schedule.Schedule;
 import io.tidemark.runtime.SystemRandomness;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +97,15 @@ final class RunOptions {
             description = "Mirror the topics to a second cluster, strike both and the link, and promote.")
     private boolean mirror;
 
+    @Option(names = "--secure", description = "Use TLS, SASL and ACLs, and add users who must be refused.")
+    private boolean secure;
+
+    @Option(
+            names = "--beside",
+            paramLabel = "DIR",
+            description = "A distribution of another version: some brokers run it, and they change at restarts.")
+    private @Nullable Path beside;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -118,10 +128,13 @@ final class RunOptions {
         require(!otherClients || scenario.isMix(), "--other-clients needs a random mix, not " + scenario);
         require(!quotas || scenario.isMix(), "--quotas needs a random mix, not " + scenario);
         require(!tiering || scenario.isMix(), "--tiering needs a random mix, not " + scenario);
+        require(!secure || scenario.isMix(), "--secure needs a random mix, not " + scenario);
+        require(beside == null || scenario.isMix(), "--beside needs a random mix, not " + scenario);
         require(!mirror || scenario == Scenario.RANDOM, "--mirror needs --random, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
-        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks)
+        String second = beside == null ? null : beside.toAbsolutePath().normalize().toString();
+        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks, secure, second)
                 .withDefaults(tiering ? TierPlan.BROKER_CONFIGS : Map.of());
         Schedule schedule = scenario.schedule(
                         seed,

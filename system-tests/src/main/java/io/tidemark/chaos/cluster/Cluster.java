@@ -1,8 +1,10 @@
 package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.broker.Switches;
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.client.Tidemark;
@@ -42,6 +44,7 @@ public final class Cluster implements AutoCloseable {
     private final ClusterPlan plan;
     private final Testbed testbed;
     private final Deployment deployment;
+    private final Login operator;
     private final Map<Host, Server> servers = new HashMap<>();
     private final Map<Host, Admin> admins = new HashMap<>();
     private final Map<Host, CompletableFuture<Metadata>> redials = new ConcurrentHashMap<>();
@@ -52,12 +55,13 @@ public final class Cluster implements AutoCloseable {
     public Cluster(Path home, ClusterPlan plan, Testbed testbed, Recording recording) {
         this.plan = plan;
         this.testbed = testbed;
+        this.operator = recording.login(Account.OPERATOR);
         this.deployment = new Deployment(home, plan, testbed, recording.info());
         for (Host host : plan.processes()) {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }
         for (Host broker : brokers()) {
-            admins.put(broker, Tidemark.admin(new Admin.Settings(List.of(client(broker)), CALL_TIMEOUT)));
+            admins.put(broker, Tidemark.admin(new Admin.Settings(List.of(client(broker)), CALL_TIMEOUT), operator.tls()));
         }
         watching = watchdog.scheduleWithFixedDelay(
                 () -> servers.values().forEach(Server::watch), 0, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -115,6 +119,16 @@ public final class Cluster implements AutoCloseable {
     /** A broker's client listener itself. */
     public Endpoint client(Host broker) {
         return Deployment.endpoint(deployment.listeners(broker).client());
+    }
+
+    /** A broker's Kafka listener itself, in a run that has them. */
+    public Endpoint kafka(Host broker) {
+        return deployment.kafka(broker);
+    }
+
+    /** How its operator logs in. */
+    public Login operator() {
+        return operator;
     }
 
     /** A broker's HTTP listener. */

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a cluster is made of.
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
  * @param brokerConfigs settings of all brokers that replace the harness's own
  * @param jvmOptions of each broker
  * @param racks over which the brokers and the consumers are spread; 0 for none
+ * @param secure whether it has TLS, SASL and ACLs
+ * @param beside the absolute path of a second distribution, which some brokers run; null for none
  */
 public record ClusterPlan(
         int brokers,
@@ -25,7 +28,9 @@ public record ClusterPlan(
         DiskKind disks,
         Map<String, String> brokerConfigs,
         List<String> jvmOptions,
-        int racks) {
+        int racks,
+        boolean secure,
+        @Nullable String beside) {
     /** For a JVM that starts often and shares a small machine with many others. */
     public static final String SMALL_JVM = "-Xms96m -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
@@ -76,7 +81,7 @@ public record ClusterPlan(
         jvmOptions = List.copyOf(jvmOptions);
     }
 
-    /** Without racks. */
+    /** Without racks, in plaintext, and of one version. */
     public ClusterPlan(
             int brokers,
             int zookeepers,
@@ -84,7 +89,7 @@ public record ClusterPlan(
             DiskKind disks,
             Map<String, String> brokerConfigs,
             List<String> jvmOptions) {
-        this(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, 0);
+        this(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, 0, false, null);
     }
 
     /** Throws {@link IllegalArgumentException} unless the user of that name may make this cluster. */
@@ -132,7 +137,7 @@ public record ClusterPlan(
     public ClusterPlan withDefaults(Map<String, String> defaults) {
         Map<String, String> merged = new TreeMap<>(defaults);
         merged.putAll(brokerConfigs);
-        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions, racks);
+        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions, racks, secure, beside);
     }
 
     private static void requireSettable(String key, String value) {

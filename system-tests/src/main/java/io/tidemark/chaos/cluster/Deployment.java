@@ -2,6 +2,7 @@ package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.broker.ChaosBroker;
 import io.tidemark.chaos.machine.HarnessClasses;
+import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.MirrorPlan;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The addresses, configuration files and command lines of a cluster's processes. */
@@ -29,6 +31,8 @@ final class Deployment {
     private final ClusterPlan plan;
     private final Testbed testbed;
     private final RunInfo run;
+    private final Versions versions;
+    private final Secrets secrets;
     private final Map<Host, Listeners> listeners = new HashMap<>();
     private final Map<Host, InetSocketAddress> kafkaListeners = new HashMap<>();
 
@@ -40,7 +44,12 @@ final class Deployment {
         this.plan = plan;
         this.testbed = testbed;
         this.run = run;
-        boolean kafka = run.workload().usesKafka() || MirrorPlan.isSource(run);
+        this.versions = new Versions(plan.brokers());
+        this.secrets = new Secrets(home, testbed.folder(), run.settings().containsKey(FakeTime.SETTING));
+        if (plan.secure()) {
+            secrets.create();
+        }
+        boolean kafka = run.workload().usesKafka() || MirrorPlan.isSource(run) || plan.secure();
         Network network = testbed.network();
         for (Host host : plan.processes()) {
             listeners.put(
@@ -68,16 +77,35 @@ final class Deployment {
                 Objects.requireNonNull(kafkaListeners.get(broker)));
     }
 
+    Endpoint kafka(Host broker) {
+        return endpoint(Objects.requireNonNull(kafkaListeners.get(broker)));
+    }
+
     static Endpoint endpoint(InetSocketAddress address) {
         return new Endpoint(address.getHostString(), address.getPort());
     }
 
-    /** Writes a host's configuration, and returns what starts its process. */
-    ProcessBuilder install(Host host) {
+    /** Writes a host's configuration, and returns what starts each of its processes. */
+    Supplier<ProcessBuilder> install(Host host) {
+        boolean isBroker = host.role() == Host.Role.BROKER;
+        if (isBroker && plan.secure()) {
+            secrets.issue(host, List.of(endpoint(listeners(host).client()), advertised(host, ClientKind.NATIVE)));
+        }
+        ProcessBuilder first = install(host, home);
+        String beside = plan.beside();
+        if (beside == null || !isBroker) {
+            return () -> first;
+        }
+        ProcessBuilder second = install(host, Path.of(beside));
+        return () -> versions.startsOnSecond(host.id()) ? second : first;
+    }
+
+    private ProcessBuilder install(Host host, Path from) {
         Path root = testbed.folder().root();
         List<String> command = new ArrayList<>(testbed.network().commandPrefix(host));
+        command.add(Shell.OWN_SESSION);
         command.addAll(java(root.resolve("logs")));
-        command.addAll(host.equals(Host.STORE) ? storeArguments() : serverArguments(host, root));
+        command.addAll(host.equals(Host.STORE) ? storeArguments() : serverArguments(host, from, root));
         return new ProcessBuilder(command)
                 .directory(root.toFile())
                 .redirectErrorStream(true)
@@ -94,10 +122,10 @@ final class Deployment {
         return arguments;
     }
 
-    private List<String> serverArguments(Host host, Path root) {
+    private List<String> serverArguments(Host host, Path from, Path root) {
         Path config = root.resolve("conf").resolve(host + ".properties");
-        List<String> command = new ArrayList<>(serverOptions(host, root.resolve("logs")));
-        command.addAll(new Distribution(home).classPathOptions(HarnessClasses.location().toString()));
+        List<String> command = new ArrayList<>(serverOptions(host, from, root.resolve("logs")));
+        command.addAll(new Distribution(from).classPathOptions(HarnessClasses.location().toString()));
         if (host.role() == Host.Role.BROKER) {
             write(config, lines(brokerSettings(host)));
             command.addAll(plan.jvmOptions());
@@ -129,17 +157,17 @@ final class Deployment {
                 "-Dfile.encoding=UTF-8");
     }
 
-    private List<String> serverOptions(Host host, Path logs) {
+    private static List<String> serverOptions(Host host, Path from, Path logs) {
         return List.of(
                 "-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider",
                 "-Dslf4j.internal.verbosity=WARN",
-                "-Dlogback.configurationFile=" + home.resolve("conf/logback-server.xml"),
+                "-Dlogback.configurationFile=" + from.resolve("conf/logback-server.xml"),
                 "-Dtidemark.log.dir=" + logs,
                 "-Dtidemark.log.name=" + host);
     }
 
-    private Map<String, String> brokerSettings(Host host) {
-        Listeners own = listeners(host);
+    /** What {@code --config} may replace. */
+    private Map<String, String> brokerDefaults(Host host) {
         Map<String, String> settings = new TreeMap<>();
         // What takes minutes in production must happen within one fault.
         settings.put("replica.lag.time.max.ms", "5000");
@@ -148,12 +176,18 @@ final class Deployment {
         settings.put("log.cleaner.backoff.ms", "2000");
         settings.put("log.cleaner.dedupe.buffer.size", "4194304");
         settings.put("log.segment.delete.delay.ms", "5000");
-        // The scrubber never rests, and the workload's small batches make each byte costly. Files are damaged only
-        // while their broker is down, and its start checks them whole.
-        settings.put("log.scrub.bytes.per.second", "1048576");
         if (plan.racks() > 0) {
             settings.put("broker.rack", new Racks(plan.racks()).of(host.id()));
         }
+        if (plan.secure()) {
+            settings.putAll(secrets.brokerSettings(host));
+        }
+        return settings;
+    }
+
+    private Map<String, String> brokerSettings(Host host) {
+        Listeners own = listeners(host);
+        Map<String, String> settings = brokerDefaults(host);
         settings.putAll(plan.brokerConfigs());
         settings.put("broker.id", Integer.toString(host.id()));
         settings.put("log.dirs", testbed.disks().logDirectory(host).toString());
@@ -161,8 +195,9 @@ final class Deployment {
         settings.put("advertised.listeners", "client://" + advertised(host, ClientKind.NATIVE));
         InetSocketAddress kafka = kafkaListeners.get(host);
         if (kafka != null) {
-            settings.put("kafka.listeners", "kafka://" + endpoint(kafka));
-            settings.put("kafka.advertised.listeners", "kafka://" + advertised(host, ClientKind.KAFKA));
+            String scheme = plan.secure() ? "SASL_SSL://" : "kafka://";
+            settings.put("kafka.listeners", scheme + endpoint(kafka));
+            settings.put("kafka.advertised.listeners", scheme + advertised(host, ClientKind.KAFKA));
         }
         if (plan.hasStore()) {
             settings.putAll(testbed.store()
@@ -171,7 +206,7 @@ final class Deployment {
         if (MirrorPlan.isMirror(run)) {
             settings.put("mirror.sources.dir", testbed.folder().sources().toString());
         }
-        settings.put("security.protocol", "plaintext");
+        settings.put("security.protocol", plan.secure() ? "mtls" : "plaintext");
         settings.put("peer.listeners", "peer://" + endpoint(own.peer()));
         settings.put("http.listeners", "http://" + endpoint(own.auxiliary()));
         settings.put(
@@ -179,7 +214,7 @@ final class Deployment {
                 others(
                         host,
                         Host.Role.ZOOKEEPER,
-                        other -> route(host, other.client()).toString()));
+                        other -> route(host, other.client()).toString()) + Secrets.chroot(plan));
         settings.put(
                 "peer.endpoints.override",
                 others(host, Host.Role.BROKER, other -> endpoint(other.peer()) + "=" + route(host, other.peer())));

@@ -8,6 +8,9 @@ import java.util.stream.Stream;
 
 /** libfaketime, which shifts the wall clock of a whole process, its libraries included. */
 public final class FakeTime {
+    /** The key that the settings of a run have if its brokers need the library. */
+    public static final String SETTING = "libfaketime";
+
     private static final String OFFSET_FILE = "FAKETIME_TIMESTAMP_FILE";
 
     private FakeTime() {}

@@ -8,10 +8,12 @@ import io.tidemark.cli.support.Pause;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +25,8 @@ public final class Server {
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(60);
 
     private final Host host;
-    private final ProcessBuilder command;
+    private final Supplier<ProcessBuilder> commands;
+    private final Map<String, String> environment = new HashMap<>();
     private final Testbed testbed;
     private final Recording recording;
 
@@ -34,9 +37,10 @@ public final class Server {
     private int holds = 1;
     private long endedNanos;
 
-    Server(Host host, ProcessBuilder command, Testbed testbed, Recording recording) {
+    /** @param commands asked once for each process */
+    Server(Host host, Supplier<ProcessBuilder> commands, Testbed testbed, Recording recording) {
         this.host = host;
-        this.command = command;
+        this.commands = commands;
         this.testbed = testbed;
         this.recording = recording;
     }
@@ -103,7 +107,7 @@ public final class Server {
 
     /** For the processes that start from now on. */
     synchronized void addEnvironment(Map<String, String> variables) {
-        command.environment().putAll(variables);
+        environment.putAll(variables);
     }
 
     /** The watchdog's look: records an exit, and restarts a process that ended by itself, as a service manager would. */
@@ -129,7 +133,7 @@ public final class Server {
         Process last = process;
         if (last != null && !last.isAlive()) {
             process = null;
-            FakeTime.cleanUp(command.environment(), last.pid());
+            FakeTime.cleanUp(environment, last.pid());
             endedNanos = recording.nowNanos();
             testbed.network().running(host, false);
             recording.exited(new ProcessExit(host, endedNanos, last.exitValue(), holds > 0));
@@ -139,6 +143,8 @@ public final class Server {
     private void launch() {
         try {
             recording.starting(host);
+            ProcessBuilder command = commands.get();
+            command.environment().putAll(environment);
             Process started = command.start();
             process = started;
             testbed.journal().adopt(started);

@@ -50,8 +50,10 @@ public final class ZooKeeperBackup {
     public boolean announce() {
         String connect = cluster.plan().hosts(Host.Role.ZOOKEEPER).stream()
                 .map(member -> cluster.client(member).toString())
-                .collect(Collectors.joining(","));
-        try (ZkInspector connection = ZkInspector.open(connect, CONNECT_TIMEOUT, Optional.empty())) {
+                .collect(Collectors.joining(",", "", Secrets.chroot(cluster.plan())));
+        Optional<Path> digest =
+                cluster.plan().secure() ? Optional.of(Secrets.digest(cluster.testbed().folder())) : Optional.empty();
+        try (ZkInspector connection = ZkInspector.open(connect, CONNECT_TIMEOUT, digest)) {
             RestoreAnnouncement.write(connection, new TreeSet<>());
             return true;
         } catch (IOException e) {

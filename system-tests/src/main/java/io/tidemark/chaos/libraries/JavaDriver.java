@@ -1,19 +1,23 @@
 package io.tidemark.chaos.libraries;
 
 import io.tidemark.chaos.libraries.Reply.Status;
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.cli.support.Pause;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -42,6 +46,8 @@ public final class JavaDriver {
     /** Longer than linger.ms, so that several batches are in flight while a broker is slow. */
     private static final Duration BETWEEN_RECORDS = Duration.ofMillis(50);
 
+    private final Login login =
+            new Login(Account.LIBRARY, Optional.ofNullable(System.getenv(Login.VARIABLE)).map(Path::of));
     private final String bootstrap;
     private final String topic;
     private final String role;
@@ -58,6 +64,7 @@ public final class JavaDriver {
 
     /** Takes the bootstrap servers and the topic, and exits at the end of its input. */
     public static void main(String[] arguments) throws IOException {
+        Login.avoidDns();
         Map<String, JavaDriver> roles = new HashMap<>();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
@@ -130,7 +137,7 @@ public final class JavaDriver {
     private void createProducer(String key, String value) {
         transactional = key.equals("transactional.id");
         producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, key, value), new StringSerializer(), new StringSerializer());
+                login.kafka(Map.of("bootstrap.servers", bootstrap, key, value)), new StringSerializer(), new StringSerializer());
     }
 
     private Consumer<String, String> createConsumer(String group, boolean autoCommit) {
@@ -147,7 +154,7 @@ public final class JavaDriver {
                 System.getenv().getOrDefault(Racks.VARIABLE, ""),
                 "isolation.level",
                 "read_committed");
-        consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer = new KafkaConsumer<>(login.kafka(settings), new StringDeserializer(), new StringDeserializer());
         return consumer;
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.chaos.libraries;
 import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.ClientEvent.Kind;
 import io.tidemark.chaos.model.Library;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.Progress;
 import io.tidemark.chaos.model.Racks;
@@ -127,6 +128,9 @@ public final class OtherClients implements AutoCloseable {
                     .put(
                             Racks.VARIABLE,
                             Racks.of(recording.info()).of(library.topic().hashCode()));
+            if (recording.info().isSecure()) {
+                builder.environment().put(Login.VARIABLE, folder.secrets().toString());
+            }
             return builder.redirectError(folder.logs().resolve(library + ".out").toFile())
                     .start();
         } catch (IOException e) {

@@ -1,7 +1,9 @@
 package io.tidemark.chaos.libraries;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientEvent.Kind;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.Role;
 import io.tidemark.cli.support.Pause;
 import java.time.Duration;
@@ -25,8 +27,9 @@ final class TopicRead {
         List<TopicPartition> partitions = Role.HARNESS.partitions().stream()
                 .map(number -> new TopicPartition(journal.library().topic(), number))
                 .toList();
-        try (Consumer<String, String> uncommitted = open(bootstrap, "read_uncommitted");
-                Consumer<String, String> reader = open(bootstrap, "read_committed")) {
+        Login login = journal.recording().login(Account.LIBRARY);
+        try (Consumer<String, String> uncommitted = open(bootstrap, login, "read_uncommitted");
+                Consumer<String, String> reader = open(bootstrap, login, "read_committed")) {
             Map<TopicPartition, Long> ends = uncommitted.endOffsets(partitions);
             reader.assign(partitions);
             reader.seekToBeginning(partitions);
@@ -52,9 +55,9 @@ final class TopicRead {
         return ends.entrySet().stream().allMatch(end -> reader.position(end.getKey()) >= end.getValue());
     }
 
-    private static Consumer<String, String> open(String bootstrap, String isolation) {
+    private static Consumer<String, String> open(String bootstrap, Login login, String isolation) {
         return new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "isolation.level", isolation, "max.poll.records", 10_000),
+                login.kafka(Map.of("bootstrap.servers", bootstrap, "isolation.level", isolation, "max.poll.records", 10_000)),
                 new StringDeserializer(),
                 new StringDeserializer());
     }

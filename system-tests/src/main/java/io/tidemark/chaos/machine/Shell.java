@@ -7,6 +7,12 @@ import java.nio.file.Path;
 
 /** Runs short scripts with {@code sh}. Thread-safe. */
 public final class Shell {
+    /**
+     * Before the command of a process that stands for a machine; it keeps the process id. Linux shares the CPU equally between sessions
+     * (autogroups), and then between their threads. In one session a broker's start, which is one thread, would queue behind all others.
+     */
+    public static final String OWN_SESSION = "setsid";
+
     private static final String LIMIT_SECONDS = "60";
 
     private Shell() {}

@@ -86,6 +86,11 @@ public final class Recording implements AutoCloseable {
         return info;
     }
 
+    /** How a client of that account logs in. */
+    public Login login(Account account) {
+        return Login.of(account, folder, info);
+    }
+
     /** Where clients record their operations. */
     public HistoryRecorder history() {
         return history;
@@ -174,6 +179,11 @@ public final class Recording implements AutoCloseable {
     /** Records what was seen of tiered storage. */
     public void tiered(TierEvent event) {
         append(RunFolder.TIER, event);
+    }
+
+    /** Records a call of an outsider. */
+    public void attempted(Attempt attempt) {
+        append(RunFolder.ATTEMPTS, attempt);
     }
 
     /** Fails the run because a scenario did not see what it expects. */

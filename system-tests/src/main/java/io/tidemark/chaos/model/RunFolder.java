@@ -38,6 +38,7 @@ public record RunFolder(Path root) {
     static final String TRANSACTIONS = "transactions.jsonl";
     static final String OTHER_CLIENTS = "other-clients.jsonl";
     static final String TIER = "tier.jsonl";
+    static final String ATTEMPTS = "attempts.jsonl";
     static final String HEALTH = "health.jsonl";
     private static final String GROUPS = "groups";
 
@@ -153,6 +154,21 @@ public record RunFolder(Path root) {
     /** The {@link Throttled} of a run with quotas. */
     public Path throttled() {
         return root.resolve("throttled.json");
+    }
+
+    /** The directory of the keys and passwords of a secure run. */
+    public Path secrets() {
+        return root.resolve("secrets");
+    }
+
+    /** The {@link Connections} of a secure run. */
+    public Path connections() {
+        return root.resolve("connections.json");
+    }
+
+    /** Reads the outsiders' calls, in the order of time. */
+    public List<Attempt> attempts() {
+        return Files.exists(root.resolve(ATTEMPTS)) ? lines(ATTEMPTS, Attempt.class, Attempt::timeNanos) : List.of();
     }
 
     /** The verdict for programs. */

@@ -24,6 +24,9 @@ public record Sample(
     /** The metric of the bytes that a broker has sent from files. */
     public static final String SENDFILE_BYTES = "tidemark_kafka_sendfile_bytes_total";
 
+    /** Begins the name of the metric that tells a broker's version, which follows. */
+    public static final String VERSION = "tidemark_build_info_";
+
     /** Copies the collections. */
     public Sample {
         partitions = List.copyOf(partitions);

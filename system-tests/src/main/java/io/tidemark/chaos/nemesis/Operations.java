@@ -7,6 +7,7 @@ import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.client.Tidemark;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
@@ -93,11 +94,13 @@ final class Operations {
         Duration patience = Duration.ofSeconds(1);
         ProducerConfig config = ProducerConfig.of(cluster.bootstrap(ClientKind.NATIVE))
                 .withTimes(new ProducerConfig.Times(Duration.ZERO, patience, patience, patience));
-        try (Producer producer = Tidemark.producer(config)) {
+        try (Producer producer = Tidemark.producer(config, cluster.operator().tls())) {
             for (int partition = 0; partition < SCRATCH_PARTITIONS; partition++) {
                 var unused = producer.send(
                         new ProducerRecord(topic, partition, null, null, ByteBuffer.allocate(1), List.of()));
             }
+        } catch (TidemarkException notTaken) {
+            // No metadata within the patience, as is usual among faults. The topic is then deleted empty.
         }
     }
 

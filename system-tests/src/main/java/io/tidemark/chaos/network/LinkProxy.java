@@ -91,8 +91,8 @@ final class LinkProxy implements AutoCloseable {
             far.connect(upstream.address());
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
-            start(() -> new Relay(near, far, forth, clock).run(), far);
-            new Relay(far, near, back, clock).run();
+            start(() -> new Relay(near, far, forth, clock, upstream::countConnection).run(), far);
+            new Relay(far, near, back, clock, any -> {}).run();
             if (!far.isClosed()) {
                 // Whoever sees this connection end may dial at once to learn whether the process died.
                 upstream.probe();

@@ -2,6 +2,7 @@ package io.tidemark.chaos.network;
 
 import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.machine.UndoJournal;
+import io.tidemark.chaos.model.Connections;
 import io.tidemark.chaos.model.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,6 +77,11 @@ public final class NamespaceNetwork implements Network {
     @Override
     public synchronized InetSocketAddress listenAddress(Host host) {
         return clientLinks.register(host, new InetSocketAddress(address(host), nextPort++));
+    }
+
+    @Override
+    public Connections connections() {
+        return clientLinks.connections();
     }
 
     @Override

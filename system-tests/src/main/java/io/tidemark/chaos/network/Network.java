@@ -1,5 +1,6 @@
 package io.tidemark.chaos.network;
 
+import io.tidemark.chaos.model.Connections;
 import io.tidemark.chaos.model.Host;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -27,6 +28,9 @@ public interface Network extends AutoCloseable {
 
     /** Ends the cut and the degradation of one direction of a link. */
     void heal(Host from, Host to);
+
+    /** How the connections to brokers began, as far as they passed a proxy. */
+    Connections connections();
 
     /** Undoes all that was done to the machine. */
     @Override

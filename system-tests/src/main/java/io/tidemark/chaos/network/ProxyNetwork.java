@@ -1,5 +1,6 @@
 package io.tidemark.chaos.network;
 
+import io.tidemark.chaos.model.Connections;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
@@ -57,6 +58,14 @@ public final class ProxyNetwork implements Network {
     InetSocketAddress register(Host host, InetSocketAddress address) {
         upstreams.put(address, new Upstream(host, address));
         return address;
+    }
+
+    @Override
+    public Connections connections() {
+        return upstreams.values().stream()
+                .filter(upstream -> upstream.host().role() == Host.Role.BROKER)
+                .map(Upstream::connections)
+                .reduce(Connections.NONE, Connections::plus);
     }
 
     @Override

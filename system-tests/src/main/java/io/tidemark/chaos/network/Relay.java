@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 
 /** Carries one direction of a connection over a link, in order. It holds the link's window at most; then the sender waits. For one thread. */
 final class Relay {
@@ -19,14 +20,17 @@ final class Relay {
     private final Socket to;
     private final Link link;
     private final Clock clock;
+    private final IntConsumer firstByte;
     private final byte[] buffer = new byte[Link.MAX_PACKET_BYTES];
     private final Deque<Packet> underWay = new ArrayDeque<>();
     private int bytesUnderWay;
+    private boolean begun;
     private boolean ended;
 
     private record Packet(ByteBuffer bytes, long arrivalNs) {}
 
-    Relay(Socket from, Socket to, Link link, Clock clock) {
+    Relay(Socket from, Socket to, Link link, Clock clock, IntConsumer firstByte) {
+        this.firstByte = firstByte;
         this.from = from;
         this.to = to;
         this.link = link;
@@ -60,6 +64,10 @@ final class Relay {
             from.setSoTimeout(timeoutMs);
             int count = from.getInputStream().read(buffer, 0, link.packetBytes());
             ended = count < 0;
+            if (count > 0 && !begun) {
+                begun = true;
+                firstByte.accept(buffer[0]);
+            }
             if (!ended) {
                 underWay.add(new Packet(
                         ByteBuffer.wrap(Arrays.copyOf(buffer, count)), link.arrivalNs(count, clock.monotonicNs())));

@@ -1,12 +1,15 @@
 package io.tidemark.chaos.network;
 
+import io.tidemark.chaos.model.Connections;
 import io.tidemark.chaos.model.Host;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * An address where a process may listen, and the proxies that lead to it. They accept connections only while it does: Tidemark
@@ -18,6 +21,7 @@ final class Upstream {
     private final Host host;
     private final InetSocketAddress address;
     private final Map<Host, LinkProxy> proxies = new ConcurrentHashMap<>();
+    private final AtomicReference<Connections> connections = new AtomicReference<>(Connections.NONE);
     private volatile boolean listening;
 
     Upstream(Host host, InetSocketAddress address) {
@@ -36,6 +40,14 @@ final class Upstream {
     /** By the host that dials them. */
     Map<Host, LinkProxy> proxies() {
         return proxies;
+    }
+
+    void countConnection(int firstByte) {
+        connections.accumulateAndGet(Connections.beginningWith(firstByte), Connections::plus);
+    }
+
+    Connections connections() {
+        return Objects.requireNonNull(connections.get());
     }
 
     boolean isListening() {

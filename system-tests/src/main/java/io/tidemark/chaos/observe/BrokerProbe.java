@@ -31,6 +31,7 @@ final class BrokerProbe implements AutoCloseable {
     private final List<TopicPartition> partitions;
     private @Nullable BrokerConnection connection;
     private long samples;
+    private long lastPid;
 
     BrokerProbe(
             int id,
@@ -72,6 +73,11 @@ final class BrokerProbe implements AutoCloseable {
             return Optional.empty();
         }
         Optional<BrokerReplicas> replicas = ask(answer -> broker.admin(AdminRequests.describeReplicas(), answer));
+        if (replicas.isPresent() && process.pid() != lastPid) {
+            // The metrics tell the version of a process, which may not live long.
+            lastPid = process.pid();
+            samples = 0;
+        }
         return replicas.map(held -> new Sample(
                 nowNanos,
                 id,

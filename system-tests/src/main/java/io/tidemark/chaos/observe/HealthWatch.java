@@ -1,5 +1,6 @@
 package io.tidemark.chaos.observe;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.HealthVerdict;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.cli.cluster.HealthPoll;
@@ -24,7 +25,7 @@ public final class HealthWatch implements AutoCloseable {
 
     private HealthWatch(Recording recording, List<Endpoint> bootstrap) {
         this.recording = recording;
-        this.admin = Tidemark.admin(new Admin.Settings(bootstrap, TIMEOUT));
+        this.admin = Tidemark.admin(new Admin.Settings(bootstrap, TIMEOUT), recording.login(Account.MONITOR).tls());
     }
 
     /** Starts to ask, from a thread of its own. */

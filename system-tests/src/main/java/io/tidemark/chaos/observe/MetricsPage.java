@@ -27,6 +27,9 @@ final class MetricsPage {
             "^tidemark_rack_bytes_out_total\\{.*consumer_rack=\"(\\w+)\".*role=\"(\\w+)\".*} (\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)$",
             Pattern.MULTILINE);
 
+    private static final Pattern VERSION =
+            Pattern.compile("^tidemark_build_info\\{.*version=\"([^\"]+)\"", Pattern.MULTILINE);
+
     private MetricsPage() {}
 
     /** Empty if the broker does not answer: faults are expected. */
@@ -44,7 +47,7 @@ final class MetricsPage {
         }
     }
 
-    /** Each metric summed over its labels, except that of bytes by rack. */
+    /** Each metric summed over its labels, except those of bytes by rack and of the version. */
     static Map<String, Double> parse(String page) {
         Map<String, Double> kept = KEPT.matcher(page)
                 .results()
@@ -55,6 +58,7 @@ final class MetricsPage {
                 .results()
                 .forEach(line -> kept.put(
                         Sample.RACK_BYTES + line.group(1) + "_" + line.group(2), Double.valueOf(line.group(3))));
+        VERSION.matcher(page).results().forEach(line -> kept.put(Sample.VERSION + line.group(1), 1.0));
         return kept;
     }
 }

@@ -1,9 +1,11 @@
 package io.tidemark.chaos.observe;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClusterView;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.Sample;
 import io.tidemark.client.net.GrpcTransport;
+import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +32,7 @@ public final class Observer implements AutoCloseable {
 
     private final Recording recording;
     private final ClusterView view;
-    private final GrpcTransport transport = new GrpcTransport(
-            new GrpcTransport.Settings(BrokerProbe.TIMEOUT, GrpcTransport.Settings.DEFAULT.maxMessageBytes()));
+    private final GrpcTransport transport;
     private final AtomicInteger probing = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final List<Consumer<Sample>> listeners = new ArrayList<>();
@@ -43,6 +44,9 @@ public final class Observer implements AutoCloseable {
 
     private Observer(Recording recording) {
         this.recording = recording;
+        this.transport = new GrpcTransport(
+                new GrpcTransport.Settings(BrokerProbe.TIMEOUT, GrpcTransport.Settings.DEFAULT.maxMessageBytes()),
+                recording.login(Account.MONITOR).tls().map(TlsContext::ofClient));
         this.view = new ClusterView(recording.info().workload());
         this.periodMs = Math.max(MIN_PERIOD_MS, recording.info().durationMs() / MAX_SAMPLES_PER_BROKER);
     }

@@ -146,6 +146,12 @@ public final class Report {
         if (!verdict.tiering().isEmpty()) {
             counts("Tiered storage", verdict.tiering());
         }
+        if (!verdict.security().isEmpty()) {
+            counts("Security", verdict.security());
+        }
+        if (!verdict.versions().isEmpty()) {
+            counts("Versions", verdict.versions());
+        }
         if (!verdict.mirror().isEmpty()) {
             counts("Mirror", verdict.mirror());
         }

@@ -6,6 +6,7 @@ import io.tidemark.chaos.cluster.FakeTime;
 import io.tidemark.chaos.cluster.Testbed;
 import io.tidemark.chaos.libraries.Installations;
 import io.tidemark.chaos.libraries.OtherClients;
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Recording;
@@ -14,6 +15,7 @@ import io.tidemark.chaos.observe.HealthWatch;
 import io.tidemark.chaos.observe.Observer;
 import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.chaos.security.Outsiders;
 import io.tidemark.chaos.store.StoreFiles;
 import io.tidemark.chaos.workload.DefaultClients;
 import io.tidemark.chaos.workload.GroupWorkload;
@@ -70,8 +72,9 @@ public final class ChaosRun {
             throw new IllegalArgumentException(folder.root() + " is not an empty directory: each run needs its own");
         }
         new Distribution(home).require();
+        Optional.ofNullable(schedule.cluster().beside()).ifPresent(second -> new Distribution(Path.of(second)).require());
         schedule.cluster().requireRights(System.getProperty("user.name"));
-        Workload.requireLibrary(schedule.info().workload());
+        Workload.requireLibrary(schedule.info());
         if (schedule.otherClients()) {
             installed.requireAll();
         }
@@ -84,12 +87,13 @@ public final class ChaosRun {
         try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
                 Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
                 Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording);
+                Outsiders outsiders = new Outsiders(cluster, recording);
                 TierOperator tier = new TierOperator(home, cluster, recording);
                 MirrorSide mirror =
                         schedule.mirrorRounds() == null ? null : MirrorSide.open(home, schedule, folder.mirror())) {
             RunFolder.write(folder.schedule(), schedule);
             ChaosRun run = new ChaosRun(schedule, cluster, mirror, recording, progress);
-            run.setUp(tier);
+            run.setUp(tier, outsiders);
             run.torture(new Distribution(home), installed);
             if (schedule.cluster().hasStore()) {
                 run.say("waiting for uploads and sweeps, and verifying the tier");
@@ -104,7 +108,7 @@ public final class ChaosRun {
         }
     }
 
-    private void setUp(TierOperator tier) {
+    private void setUp(TierOperator tier, Outsiders outsiders) {
         say("starting the cluster for " + schedule.scenario() + ", seed " + schedule.seed());
         if (schedule.scenario() == Scenario.PLANTED_EARLY_ACK) {
             cluster.brokers()
@@ -115,10 +119,11 @@ public final class ChaosRun {
             cluster.preloadFakeTime();
         }
         cluster.start();
+        outsiders.start();
         if (schedule.cluster().hasStore()) {
             tier.start();
         }
-        try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT))) {
+        try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT), cluster.operator().tls())) {
             Workload.createTopics(admin, recording.info());
             if (schedule.scenario().isMix()) {
                 DefaultClients.createTopic(admin, schedule.cluster().brokers());
@@ -129,7 +134,7 @@ public final class ChaosRun {
         }
         if (mirror != null) {
             sayOfMirror("starting the cluster, and creating the link");
-            mirror.start(cluster.bootstrap(ClientKind.KAFKA));
+            mirror.start(cluster.bootstrap(ClientKind.KAFKA), recording.login(Account.LINK));
         }
     }
 

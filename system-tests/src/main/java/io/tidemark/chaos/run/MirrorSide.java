@@ -3,11 +3,13 @@ package io.tidemark.chaos.run;
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.cluster.Testbed;
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.observe.Observer;
 import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.chaos.security.Outsiders;
 import io.tidemark.chaos.workload.Workload;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.SystemClock;
@@ -17,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -31,6 +34,7 @@ final class MirrorSide implements AutoCloseable {
     private final Recording recording;
     private final Cluster cluster;
     private final LinkOperator link;
+    private final Outsiders outsiders;
     private @Nullable Observer observer;
     private @Nullable Workload clients;
 
@@ -38,6 +42,7 @@ final class MirrorSide implements AutoCloseable {
         this.schedule = schedule;
         this.recording = recording;
         this.cluster = new Cluster(home, schedule.cluster(), testbed, recording);
+        this.outsiders = new Outsiders(cluster, recording);
         this.link = new LinkOperator(new Tool(home, cluster), recording);
     }
 
@@ -59,18 +64,20 @@ final class MirrorSide implements AutoCloseable {
     }
 
     /** Starts the cluster, the link to these Kafka listeners, and the reader; throws {@link IllegalStateException} if it cannot. */
-    void start(List<Endpoint> source) {
+    void start(List<Endpoint> source, Login login) {
+        String servers = source.stream().map(Endpoint::toString).collect(Collectors.joining(","));
         Path sources = recording.folder().sources();
         try {
             Files.writeString(
                     Files.createDirectories(sources).resolve(MirrorPlan.LINK + ".properties"),
-                    source.stream()
-                            .map(Endpoint::toString)
-                            .collect(Collectors.joining(",", "bootstrap.servers=", "\n")));
+                    login.kafka(Map.of("bootstrap.servers", servers)).entrySet().stream()
+                            .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n")
+                            .collect(Collectors.joining()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to " + sources, e);
         }
         cluster.start();
+        outsiders.start();
         link.create();
         observer = ChaosRun.observe(cluster, recording);
         clients = Workload.startReading(recording, cluster.bootstrap(ClientKind.NATIVE), new SystemRandomness());
@@ -115,6 +122,7 @@ final class MirrorSide implements AutoCloseable {
         try (recording;
                 testbed;
                 cluster;
+                outsiders;
                 samples) {
             if (clients != null) {
                 clients.close();

@@ -45,7 +45,7 @@ final class QuotaOperator implements AutoCloseable {
     /** How often the consumers together read each record, at most. */
     private static final int READS = 5;
 
-    /** Nobody authenticates, so all clients share this one. */
+    /** All clients of an account share this one; in plaintext, all clients. */
     private static final QuotaEntity USER = QuotaEntity.ofClient(Part.DEFAULT, Part.ABSENT);
 
     private static final QuotaEntity CLIENT_ID = QuotaEntity.ofClient(Part.ABSENT, Part.DEFAULT);
@@ -67,7 +67,7 @@ final class QuotaOperator implements AutoCloseable {
         this.cluster = cluster;
         this.recording = recording;
         this.brokers = cluster.brokers().stream().map(cluster::client).toList();
-        this.admin = Tidemark.admin(new Admin.Settings(brokers, CALL_TIMEOUT));
+        this.admin = Tidemark.admin(new Admin.Settings(brokers, CALL_TIMEOUT), cluster.operator().tls());
         this.random = new Random(recording.info().seed());
     }
 

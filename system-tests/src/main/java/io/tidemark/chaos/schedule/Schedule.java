@@ -1,6 +1,7 @@
 package io.tidemark.chaos.schedule;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.cluster.FakeTime;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.MirrorPlan;
@@ -223,6 +224,15 @@ public record Schedule(
         settings.put("zookeepers", Integer.toString(cluster.zookeepers()));
         if (cluster.racks() > 0) {
             settings.put(Racks.SETTING, Integer.toString(cluster.racks()));
+        }
+        if (cluster.secure()) {
+            settings.put(RunInfo.SECURE, "on");
+        }
+        if (cluster.beside() != null) {
+            settings.put(RunInfo.BESIDE, cluster.beside());
+        }
+        if (needsFakeTime()) {
+            settings.put(FakeTime.SETTING, "on");
         }
         if (quotas) {
             settings.put(Throttled.SETTING, "on");

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
@@ -28,10 +29,10 @@ interface ConsumerClient extends AutoCloseable {
     record Failure(String error, Map<TopicPartition, Long> truncated) implements Polled {}
 
     /** @param rack empty to read from leaders */
-    static ConsumerClient open(ClientKind client, List<Endpoint> bootstrap, String rack) {
+    static ConsumerClient open(ClientKind client, List<Endpoint> bootstrap, Login login, String rack) {
         return client == ClientKind.KAFKA
-                ? KafkaConsumerClient.open(bootstrap, rack)
-                : new NativeConsumerClient(bootstrap, rack);
+                ? KafkaConsumerClient.open(bootstrap, login, rack)
+                : new NativeConsumerClient(bootstrap, login, rack);
     }
 
     /** Replaces the assignment; each partition is read from its offset. */

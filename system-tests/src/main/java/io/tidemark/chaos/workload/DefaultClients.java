@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.DefaultClient;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.cli.support.Pause;
@@ -103,8 +104,8 @@ public final class DefaultClients implements AutoCloseable {
     }
 
     private void run() {
-        Producer producer = Tidemark.producer(ProducerConfig.of(bootstrap));
-        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
+        Producer producer = Tidemark.producer(ProducerConfig.of(bootstrap), recording.login(Account.PRODUCER).tls());
+        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap), recording.login(Account.CONSUMER).tls())) {
             SortedMap<TopicPartition, Long> starts = new TreeMap<>();
             partitions.forEach(partition -> starts.put(partition, 0L));
             consumer.assign(starts);

@@ -1,7 +1,9 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.cluster.Distribution;
+import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.machine.UndoJournal;
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.EventType;
@@ -57,7 +59,7 @@ public final class GroupWorkload implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.partitions = recording.info().workload().partitions();
         this.admin =
-                Tidemark.admin(new Admin.Settings(bootstrap.apply(ClientKind.NATIVE), ConsumerClient.REQUEST_TIMEOUT));
+                Tidemark.admin(new Admin.Settings(bootstrap.apply(ClientKind.NATIVE), ConsumerClient.REQUEST_TIMEOUT), recording.login(Account.MONITOR).tls());
     }
 
     /** Starts the members, and disturbs them until {@link #calmDown}. */
@@ -88,7 +90,7 @@ public final class GroupWorkload implements AutoCloseable {
         loops.forEach(CompletableFuture::join);
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Group group : groups) {
-            try (ConsumerClient reader = new NativeConsumerClient(bootstrap.apply(ClientKind.NATIVE), "")) {
+            try (ConsumerClient reader = new NativeConsumerClient(bootstrap.apply(ClientKind.NATIVE), recording.login(Account.CONSUMER), "")) {
                 if (!Pause.until(() -> isAtEnd(fetch(group.journal(), EventType.FETCHED), reader), limit)) {
                     recording.expectationFailed("not within " + limit.toSeconds() + " s after the load: "
                             + group.journal().group() + " commits the end of every partition");
@@ -160,6 +162,7 @@ public final class GroupWorkload implements AutoCloseable {
                 kind,
                 bootstrap.apply(kind == MemberKind.NATIVE ? ClientKind.NATIVE : ClientKind.KAFKA));
         List<String> command = new ArrayList<>(List.of(
+                Shell.OWN_SESSION,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
                 "-XX:+UseSerialGC",

@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Login;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
@@ -35,9 +36,9 @@ final class KafkaConsumerClient implements ConsumerClient {
         this.consumer = consumer;
     }
 
-    static ConsumerClient open(List<Endpoint> bootstrap, String rack) {
+    static ConsumerClient open(List<Endpoint> bootstrap, Login login, String rack) {
         return new KafkaConsumerClient(new KafkaConsumer<>(
-                KafkaSettings.inRack(KafkaSettings.consumer(bootstrap), rack),
+                KafkaSettings.inRack(login.kafka(KafkaSettings.consumer(bootstrap)), rack),
                 new ByteBufferDeserializer(),
                 new ByteBufferDeserializer()));
     }

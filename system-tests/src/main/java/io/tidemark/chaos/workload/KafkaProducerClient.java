@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.history.Phase;
 import io.tidemark.history.Step.Send;
@@ -25,10 +26,10 @@ final class KafkaProducerClient implements ProducerClient {
     private final ProducerKind kind;
     private final Producer<ByteBuffer, ByteBuffer> producer;
 
-    KafkaProducerClient(ProducerKind kind, List<Endpoint> bootstrap) {
+    KafkaProducerClient(ProducerKind kind, List<Endpoint> bootstrap, Login login) {
         this.kind = kind;
         this.producer = new KafkaProducer<>(
-                KafkaSettings.producer(kind, bootstrap), new ByteBufferSerializer(), new ByteBufferSerializer());
+                login.kafka(KafkaSettings.producer(kind, bootstrap)), new ByteBufferSerializer(), new ByteBufferSerializer());
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.GroupPlan.MemberKind;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.WorkloadPlan;
@@ -47,17 +49,19 @@ public final class MemberMain {
                 new GroupJournal(folder.groupJournal(name), settings.group(), new SystemClock(), settings.startNanos());
         partitions = plan.partitions();
         String rack = Racks.of(folder.run()).of(name.hashCode());
+        Login login = Login.of(Account.MEMBER, folder, folder.run());
         client = settings.kind() == MemberKind.NATIVE
-                ? new NativeMemberClient(settings.bootstrap(), rack, settings.group(), plan.topics(), this::changed)
+                ? new NativeMemberClient(settings.bootstrap(), login, rack, settings.group(), plan.topics(), this::changed)
                 : new KafkaMemberClient(
                         KafkaSettings.inRack(
-                                KafkaSettings.member(settings.bootstrap(), settings.group(), settings.kind()), rack),
+                                login.kafka(KafkaSettings.member(settings.bootstrap(), settings.group(), settings.kind())), rack),
                         plan.topics(),
                         this::changed);
     }
 
     /** Exits with status 0 after a clean close. */
     public static void main(String[] arguments) throws IOException {
+        Login.avoidDns();
         new MemberMain(RunFolder.JSON.fromJson(arguments[0], Settings.class)).run();
     }
 

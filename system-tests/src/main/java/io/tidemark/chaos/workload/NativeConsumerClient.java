@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Login;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.consumer.Consumer;
@@ -19,8 +20,8 @@ final class NativeConsumerClient implements ConsumerClient {
     private final Consumer consumer;
     private List<TopicPartition> assigned = List.of();
 
-    NativeConsumerClient(List<Endpoint> bootstrap, String rack) {
-        consumer = Tidemark.consumer(config(bootstrap).withRack(rack));
+    NativeConsumerClient(List<Endpoint> bootstrap, Login login, String rack) {
+        consumer = Tidemark.consumer(config(bootstrap).withRack(rack), login.tls());
     }
 
     static ConsumerConfig config(List<Endpoint> bootstrap) {

@@ -2,6 +2,7 @@ package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupPlan;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.consumer.Consumer;
@@ -18,8 +19,8 @@ import java.util.SortedSet;
 final class NativeMemberClient implements MemberClient {
     private final Consumer consumer;
 
-    NativeMemberClient(List<Endpoint> bootstrap, String rack, String group, List<String> topics, Listener listener) {
-        consumer = Tidemark.consumer(NativeConsumerClient.config(bootstrap).withRack(rack));
+    NativeMemberClient(List<Endpoint> bootstrap, Login login, String rack, String group, List<String> topics, Listener listener) {
+        consumer = Tidemark.consumer(NativeConsumerClient.config(bootstrap).withRack(rack), login.tls());
         GroupConfig config =
                 GroupConfig.of(group).withoutAutoCommit().withRebalanceTimeout(GroupPlan.REBALANCE_TIMEOUT);
         consumer.subscribe(config, topics, new RebalanceListener() {

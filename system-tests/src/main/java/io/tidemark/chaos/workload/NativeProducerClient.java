@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
@@ -23,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class NativeProducerClient implements ProducerClient {
     private final Producer producer;
 
-    NativeProducerClient(ProducerKind kind, List<Endpoint> bootstrap) {
+    NativeProducerClient(ProducerKind kind, List<Endpoint> bootstrap, Login login) {
         producer = Tidemark.producer(new ProducerConfig(
                 bootstrap,
                 Acks.valueOf(kind.mode().acks().name()),
                 Idempotence.valueOf(kind.mode().idempotence().name()),
                 kind == ProducerKind.KEYED ? Codec.LZ4 : Codec.NONE,
                 new ProducerConfig.Limits(BATCH_BYTES, 1 << 20, BUFFER_BYTES, 5),
-                new ProducerConfig.Times(LINGER, REQUEST_TIMEOUT, DELIVERY_TIMEOUT, Duration.ofSeconds(3))));
+                new ProducerConfig.Times(LINGER, REQUEST_TIMEOUT, DELIVERY_TIMEOUT, Duration.ofSeconds(3))), login.tls());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
@@ -21,10 +22,10 @@ interface ProducerClient extends AutoCloseable {
     Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
     Duration DELIVERY_TIMEOUT = Duration.ofSeconds(20);
 
-    static ProducerClient open(ClientKind client, ProducerKind kind, List<Endpoint> bootstrap) {
+    static ProducerClient open(ClientKind client, ProducerKind kind, List<Endpoint> bootstrap, Login login) {
         return client == ClientKind.KAFKA
-                ? new KafkaProducerClient(kind, bootstrap)
-                : new NativeProducerClient(kind, bootstrap);
+                ? new KafkaProducerClient(kind, bootstrap, login)
+                : new NativeProducerClient(kind, bootstrap, login);
     }
 
     /** Does not block. The outcome is reported on any thread, possibly before this returns. */

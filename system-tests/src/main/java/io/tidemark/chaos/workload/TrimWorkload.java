@@ -2,6 +2,7 @@ package io.tidemark.chaos.workload;
 
 import static io.tidemark.chaos.model.TierPlan.TRIMMED;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.TierEvent;
@@ -9,12 +10,14 @@ import io.tidemark.chaos.model.TierEvent.TierType;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.client.Tidemark;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +54,7 @@ public final class TrimWorkload implements AutoCloseable {
     public TrimWorkload(Recording recording, List<Endpoint> bootstrap) {
         this.recording = recording;
         this.bootstrap = bootstrap;
-        this.admin = Tidemark.admin(new Admin.Settings(bootstrap, CALL_TIMEOUT));
+        this.admin = Tidemark.admin(new Admin.Settings(bootstrap, CALL_TIMEOUT), recording.login(Account.TRIMMER).tls());
         this.random = new Random(recording.info().seed());
     }
 
@@ -68,7 +71,7 @@ public final class TrimWorkload implements AutoCloseable {
         stopping = true;
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         if (isWanted() && Pause.until(() -> !thread.isAlive() && askForStart(), limit)) {
-            try (ConsumerClient consumer = ConsumerClient.open(ClientKind.NATIVE, bootstrap, "")) {
+            try (ConsumerClient consumer = ConsumerClient.open(ClientKind.NATIVE, bootstrap, recording.login(Account.CONSUMER), "")) {
                 consumer.assign(new TreeMap<>(Map.of(TRIMMED, start)));
                 if (Pause.until(() -> readsToEnd(consumer), limit)) {
                     record(TierType.AT_END, consumer.position(TRIMMED), "");
@@ -92,7 +95,7 @@ public final class TrimWorkload implements AutoCloseable {
         ProducerConfig config = ProducerConfig.of(bootstrap)
                 .withTimes(new ProducerConfig.Times(
                         Duration.ZERO, ProducerClient.REQUEST_TIMEOUT, ProducerClient.DELIVERY_TIMEOUT, CALL_TIMEOUT));
-        try (Producer producer = Tidemark.producer(config)) {
+        try (Producer producer = Tidemark.producer(config, recording.login(Account.PRODUCER).tls())) {
             for (long number = 1; !stopping; number++) {
                 send(producer, number);
                 if (number % RECORDS_PER_TRIM == 0) {
@@ -109,11 +112,18 @@ public final class TrimWorkload implements AutoCloseable {
     }
 
     private void send(Producer producer, long number) {
+        try {
         answer(producer.send(ProducerRecord.of(TRIMMED.topic(), null, Payloads.of(number))))
                 .ifPresent(sent -> {
                     end = sent.offset() + 1;
                     record(TierType.ACKNOWLEDGED, sent.offset(), Long.toString(number));
                 });
+        } catch (TidemarkException notTaken) {
+            // A send that gets no metadata in time throws, where one without a response fails its future.
+            if (notTaken.error() != ErrorCode.REQUEST_TIMED_OUT) {
+                throw notTaken;
+            }
+        }
     }
 
     private void trim() {

@@ -1,7 +1,9 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.TxnEvent;
 import io.tidemark.chaos.model.TxnEvent.TxnType;
@@ -42,6 +44,7 @@ public final class TxnProducer implements Runnable {
 
     private final Recording recording;
     private final List<Endpoint> bootstrap;
+    private final Login login;
     private final TxnPlan.Client client;
     private final BooleanSupplier stop;
     private final Random random;
@@ -81,12 +84,13 @@ public final class TxnProducer implements Runnable {
     public TxnProducer(Recording recording, List<Endpoint> bootstrap, TxnPlan.Client client, BooleanSupplier stop) {
         this.recording = recording;
         this.bootstrap = bootstrap;
+        this.login = recording.login(Account.TXN_PRODUCER);
         this.client = client;
         this.stop = stop;
         this.random = new Random(recording.info().seed() + client.name().hashCode());
         this.partitions = TxnReader.partitions(recording);
         this.nextValue = (TxnPlan.PRODUCERS.indexOf(client) + 1) * VALUES_PER_ID;
-        this.group = TxnReader.open(KafkaSettings.offsetReader(bootstrap, client.name()));
+        this.group = TxnReader.open(login.kafka(KafkaSettings.offsetReader(bootstrap, client.name())));
     }
 
     @Override
@@ -243,7 +247,7 @@ public final class TxnProducer implements Runnable {
 
     private Producer<String, ByteBuffer> open() {
         return new KafkaProducer<>(
-                KafkaSettings.transactional(bootstrap, client.name()),
+                login.kafka(KafkaSettings.transactional(bootstrap, client.name())),
                 new StringSerializer(),
                 new ByteBufferSerializer());
     }
@@ -283,7 +287,7 @@ public final class TxnProducer implements Runnable {
             // Kafka's consumer keeps a request that has timed out, and would give its old response to the next call.
             recording.transactional(client.name(), TxnType.FETCH_FAILED, TxnWorkload.describe(unavailable));
             group.close(Duration.ZERO);
-            group = TxnReader.open(KafkaSettings.offsetReader(bootstrap, client.name()));
+            group = TxnReader.open(login.kafka(KafkaSettings.offsetReader(bootstrap, client.name())));
             return false;
         }
     }

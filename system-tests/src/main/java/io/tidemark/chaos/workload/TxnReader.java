@@ -1,6 +1,8 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
+import io.tidemark.chaos.model.Login;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.TierPlan;
@@ -31,6 +33,7 @@ public final class TxnReader implements Runnable {
 
     private final Recording recording;
     private final List<Endpoint> bootstrap;
+    private final Login login;
     private final String name;
     private final BooleanSupplier stop;
     private final List<TopicPartition> partitions;
@@ -45,12 +48,13 @@ public final class TxnReader implements Runnable {
     public TxnReader(Recording recording, List<Endpoint> bootstrap, TxnPlan.Client client, BooleanSupplier stop) {
         this.recording = recording;
         this.bootstrap = bootstrap;
+        this.login = recording.login(Account.TXN_READER);
         this.name = client.name();
         this.stop = stop;
         this.partitions = partitions(recording);
         this.next = new long[partitions.size()];
         this.consumer = open(KafkaSettings.inRack(
-                KafkaSettings.committedReader(bootstrap),
+                login.kafka(KafkaSettings.committedReader(bootstrap)),
                 Racks.of(recording.info()).of(name.hashCode())));
     }
 
@@ -88,7 +92,7 @@ public final class TxnReader implements Runnable {
     }
 
     private void readToEnd() {
-        try (Consumer<ByteBuffer, ByteBuffer> uncommitted = open(KafkaSettings.consumer(bootstrap))) {
+        try (Consumer<ByteBuffer, ByteBuffer> uncommitted = open(login.kafka(KafkaSettings.consumer(bootstrap)))) {
             Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
             if (Pause.until(() -> !poll() && isAtEnd(uncommitted), limit)) {
                 recording.transactional(name, TxnType.AT_END, "");

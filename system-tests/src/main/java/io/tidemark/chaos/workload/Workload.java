@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.ProducerKind;
@@ -47,6 +48,9 @@ public final class Workload implements AutoCloseable {
     private static final int RECORDS_PER_REPLAY_STEP = 20;
     private static final Duration AWAIT_PERIOD = Duration.ofMillis(20);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+
+    /** For opening and closing clients. It ends a run without a verdict, so a busy machine alone must not reach it. */
+    private static final Duration LOOP_LIMIT = Duration.ofMinutes(3);
 
     private final ClientThread loop = new ClientThread("chaos-workload");
     private final Recording recording;
@@ -102,10 +106,11 @@ public final class Workload implements AutoCloseable {
     }
 
     /** Throws {@link IllegalArgumentException} if a client's library is not on the class path. */
-    public static void requireLibrary(WorkloadPlan plan) {
-        if (plan.usesKafka() && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
+    public static void requireLibrary(RunInfo run) {
+        WorkloadPlan plan = run.workload();
+        if ((plan.usesKafka() || run.isSecure()) && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
             throw new IllegalArgumentException(
-                    "--client kafka, --groups, --transactions and --other-clients need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
+                    "--client kafka, --groups, --transactions, --secure and --other-clients need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
         }
         if (plan.transactions()) {
             NewestKafkaClient.jar();
@@ -144,7 +149,7 @@ public final class Workload implements AutoCloseable {
     /** Crashes one client at random, starts its successor, and says which it was. Only before {@link #drain}. */
     public String crashClient() {
         return CompletableFuture.supplyAsync(this::crashOne, loop)
-                .orTimeout(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(LOOP_LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
@@ -161,7 +166,7 @@ public final class Workload implements AutoCloseable {
         finishLoad();
         beforeFinalRead.run();
         try (RecordingConsumer last =
-                new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap, ""), ledger, Consumers.CORRECT)) {
+                new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap, recording.login(Account.CONSUMER), ""), ledger, Consumers.CORRECT)) {
             guarded(new FinalRead(recording, ledger, last)::run).run();
         }
     }
@@ -207,7 +212,7 @@ public final class Workload implements AutoCloseable {
         for (ProducerKind kind : plan.producers()) {
             RecordingProducer producer = new RecordingProducer(
                     kind,
-                    () -> ProducerClient.open(client, kind, bootstrap),
+                    () -> ProducerClient.open(client, kind, bootstrap, recording.login(Account.PRODUCER)),
                     ledger,
                     random,
                     task -> loop.execute(guarded(task)));
@@ -244,7 +249,7 @@ public final class Workload implements AutoCloseable {
         Collections.rotate(rotated, consumers.size());
         String rack = Racks.of(recording.info()).of(consumers.size());
         RecordingConsumer consumer =
-                new RecordingConsumer(() -> ConsumerClient.open(client, rotated, rack), ledger, behaviour);
+                new RecordingConsumer(() -> ConsumerClient.open(client, rotated, recording.login(Account.CONSUMER), rack), ledger, behaviour);
         consumers.add(consumer);
         return consumer;
     }
@@ -286,7 +291,7 @@ public final class Workload implements AutoCloseable {
 
     private void onLoop(Runnable task) {
         CompletableFuture.runAsync(task, loop)
-                .orTimeout(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(LOOP_LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 

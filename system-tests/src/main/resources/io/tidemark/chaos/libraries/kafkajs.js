@@ -1,13 +1,19 @@
 // Runs the commands of Driver.java with kafkajs. Arguments: the directory of the module, the bootstrap servers and the topic.
+const { readFileSync } = require('fs')
 const readline = require('readline')
 const { setTimeout: sleep } = require('timers/promises')
 
 const [home, bootstrap, topic] = process.argv.slice(2)
 const { Kafka, Partitioners, logLevel } = require(home)
+const secrets = process.env.CHAOS_SECRETS
+const login = secrets && {
+  ssl: { ca: readFileSync(`${secrets}/ca.crt`) },
+  sasl: { mechanism: 'scram-sha-256', username: 'library', password: readFileSync(`${secrets}/library.password`, 'ascii') },
+}
 
 const POLL_MS = 300
 const logCreator = () => entry => console.error(JSON.stringify({ ...entry.log, stack: undefined }))
-const kafka = () => new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.WARN, logCreator })
+const kafka = () => new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.WARN, logCreator, ...login })
 
 // Fetchers that start during a disconnect would loop without ever yielding, which stops every client of this process.
 const Runner = require(`${home}/src/consumer/runner`)

@@ -7,6 +7,11 @@ import time
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition, libversion
 
 BOOTSTRAP, TOPIC = sys.argv[1:]
+CONNECTION = {"bootstrap.servers": BOOTSTRAP}
+if SECRETS := os.environ.get("CHAOS_SECRETS"):
+    with open(f"{SECRETS}/library.password", encoding="ascii") as password:
+        CONNECTION.update({"security.protocol": "SASL_SSL", "ssl.ca.location": f"{SECRETS}/ca.crt", "sasl.mechanism": "SCRAM-SHA-512",
+                           "sasl.username": "library", "sasl.password": password.read()})
 POLL_SECONDS = 0.3
 # Longer than linger.ms, so that several batches are in flight while a broker is slow.
 SECONDS_BETWEEN_RECORDS = 0.05
@@ -27,11 +32,11 @@ class Role:
         return libversion()[0]
 
     def idempotent(self):
-        self.client = Producer({"bootstrap.servers": BOOTSTRAP, "enable.idempotence": True})
+        self.client = Producer({**CONNECTION, "enable.idempotence": True})
 
     def transactional(self, transactional_id):
         self.is_transactional = True
-        self.client = Producer({"bootstrap.servers": BOOTSTRAP, "transactional.id": transactional_id})
+        self.client = Producer({**CONNECTION, "transactional.id": transactional_id})
 
     def init(self):
         self.client.init_transactions()
@@ -117,7 +122,7 @@ class Role:
 
 def consumer(group, auto_commit):
     return Consumer(
-        {"bootstrap.servers": BOOTSTRAP, "group.id": group, "enable.auto.commit": auto_commit, "auto.offset.reset": "earliest",
+        {**CONNECTION, "group.id": group, "enable.auto.commit": auto_commit, "auto.offset.reset": "earliest",
          "client.rack": os.environ.get("CHAOS_RACK", "")}
     )
 

@@ -84,6 +84,8 @@ final class AvailabilityTest {
                 Map.of(),
                 Map.of(),
                 Map.of(),
+                Map.of(),
+                Map.of(),
                 Map.of());
     }
 }

@@ -26,6 +26,8 @@ final class ChaosMainTest {
         "run --scenario bounce --transactions, --transactions needs a random mix",
         "run --scenario bounce --other-clients, --other-clients needs a random mix",
         "run --scenario bounce --tiering, --tiering needs a random mix",
+        "run --scenario bounce --secure, --secure needs a random mix",
+        "run --scenario bounce --beside old, --beside needs a random mix",
         "run --nemeses store-kill, faults of the store need --tiering",
         "run --tiering --config remote.s3.endpoint=http://127.0.0.1:1, sets remote.s3.endpoint itself",
         "run --scenario smoke --mirror, --mirror needs --random",

@@ -26,7 +26,7 @@ public final class ShellServer implements AutoCloseable {
                         3, 1, ClusterPlan.NetworkKind.PROXY, ClusterPlan.DiskKind.INJECTED, Map.of(), List.of()),
                 1);
         ProcessBuilder command = new ProcessBuilder("sh", "-c", prelude + "; touch ready; exec tail -f /dev/null");
-        server = new Server(ScriptedRun.ONE, command.directory(directory.toFile()), testbed, run.recording);
+        server = new Server(ScriptedRun.ONE, () -> command.directory(directory.toFile()), testbed, run.recording);
     }
 
     /** The exit statuses so far. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.chaos.model.Connections;
 import io.tidemark.chaos.model.Host;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -51,6 +52,15 @@ final class ProxyNetworkIT {
         network.close();
         near.close();
         die();
+    }
+
+    @Test
+    void shouldCountAConnectionOnceByTheFirstByteOfItsCaller() throws IOException {
+        near.getOutputStream().write(22);
+        far.getOutputStream().write(22);
+        assertThat(read(far)).isEqualTo(read(near));
+
+        assertThat(network.connections()).isEqualTo(new Connections(0, 1));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.chaos.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.model.Sample;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -19,5 +20,11 @@ final class MetricsPageTest {
 
         assertThat(MetricsPage.parse(page))
                 .isEqualTo(Map.of("tidemark_purgatory_size", 12.0, "process_open_fds", 80.0));
+    }
+
+    @Test
+    void shouldKeepTheVersion() {
+        assertThat(MetricsPage.parse("tidemark_build_info{version=\"0.3.0+12.g1a2b3c4d\"} 1\n"))
+                .containsOnlyKeys(Sample.VERSION + "0.3.0+12.g1a2b3c4d");
     }
 }
