@@ -1,5 +1,6 @@
 package io.tidemark.mapping;
 
+import io.tidemark.mapping.internal.LogHistoryMapper;
 import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.StrayRemoval;
@@ -36,7 +37,7 @@ public final class StraysMapper {
 
     /** The message of one stray replica. */
     public static Stray toWire(StrayReplica stray) {
-        return Stray.newBuilder()
+        Stray.Builder wire = Stray.newBuilder()
                 .setPartition(AdminMapper.toWire(stray.partition()))
                 .setTopicId(stray.topicId().map(TopicId::toString).orElse(""))
                 .setKind(Stray.Kind.valueOf("KIND_" + stray.kind()))
@@ -44,8 +45,9 @@ public final class StraysMapper {
                 .setSizeBytes(stray.sizeBytes())
                 .setEndOffset(stray.endOffset())
                 .setLastEpoch(stray.lastEpoch())
-                .setHighestEpoch(stray.highestEpoch())
-                .build();
+                .setHighestEpoch(stray.highestEpoch());
+        stray.history().map(LogHistoryMapper::toWire).ifPresent(wire::setHistory);
+        return wire.build();
     }
 
     /** The request of a removal. */
@@ -104,7 +106,8 @@ public final class StraysMapper {
                 wire.getSizeBytes(),
                 wire.getEndOffset(),
                 wire.getLastEpoch(),
-                wire.getHighestEpoch());
+                wire.getHighestEpoch(),
+                wire.hasHistory() ? Optional.of(LogHistoryMapper.fromWire(wire.getHistory())) : Optional.empty());
     }
 
     /** The removal that a request asks for. */

@@ -62,6 +62,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** A replica has missed deletions that compaction has since removed, and waits to be copied afresh. */
         REPLICA_OUTDATED,
         /** Two replicas of a compacted partition have different keys. */
-        REPLICAS_DIFFER
+        REPLICAS_DIFFER,
+        /** A broker cannot write the file by which it detects a restore of ZooKeeper and bounds its leader epochs. */
+        MARK_UNWRITABLE
     }
 }

@@ -157,6 +157,40 @@ public enum SafetyRule {
      * Without it stale in-sync sets elect, leader epochs are used twice, and new records are dropped as another producer's retries.
      */
     RESTORE_IS_NOTICED("I23", "restore of ZooKeeper not detected"),
+
+    /** A broker stores how far it has seen the cluster get. Without it a restarted broker does not detect a restore. */
+    MARK_IS_STORED("I23", "broker does not write its mark"),
+
+    /** A cold controller compares the logs with ZooKeeper. Without it a restore that no mark shows goes undetected. */
+    COLD_START_ASKS_LOGS("I23", "cold controller elects without asking the logs"),
+
+    /** A cold start raises epochs to the clock's floor. Without it a broker that cannot detect a restore repeats an epoch. */
+    COLD_START_RAISES_EPOCHS("I23", "cold start continues ZooKeeper's epochs"),
+
+    /** A restore raises epochs to the clock's floor. Without it epochs that only lost disks knew are used again. */
+    RESTORED_EPOCHS_FOLLOW_CLOCK("I23", "epochs after a restore ignore the clock"),
+
+    /** A broker takes no role above its durable ceiling. Without it a restore repeats epochs that were ahead of the clock. */
+    ROLE_BELOW_CEILING("I23", "role in an epoch that no disk covers"),
+
+    /** Each controller continues producer ids from the clock's floor. Without it a restore repeats ids that no mark has. */
+    PRODUCER_IDS_FOLLOW_CLOCK("I23", "producer ids after a restore ignore the clock"),
+
+    /** An announcement leaves a gap in the controller epochs. Without it those that no mark has are used again. */
+    RESTORE_LEAVES_GAP("I23", "announcement continues the controller epochs"),
+
+    /** A broker stores the controller epoch that it has announced. Without it a second restore repeats that epoch. */
+    ANNOUNCED_EPOCH_IS_STORED("I23", "announced controller epoch is forgotten"),
+
+    /** An adoption leaves a gap in the leader epochs. Without it those that no log has are used again. */
+    ADOPTION_LEAVES_GAP("I23", "adoption continues the logs' epochs"),
+
+    /** A leader records that it commits older batches. Without it a deposed leader's batches replace them after a restore. */
+    INHERITED_COMMIT_IS_RECORDED("I23", "commit of older batches leaves no trace"),
+
+    /** That record does not outrank later commits. Without it a stale broker that led for a moment truncates the others. */
+    INHERITED_COMMIT_YIELDS("I23", "log ranked by an epoch without a write"),
+
     /**
      * A leader that is registered but cannot serve is replaced. Without it nothing is lost, but its partitions take no write for as
      * long as its process lives.

@@ -1,5 +1,6 @@
 package io.tidemark.model;
 
+import io.tidemark.model.internal.LogHistory;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param endOffset log end offset; -1 if it is {@link Kind#UNREADABLE}
  * @param lastEpoch leader epoch of its last batch; -1 for none
  * @param highestEpoch the highest leader epoch of the partition that the broker knows of; -1 for none
+ * @param history empty unless the log is loaded. Not part of the API
  */
 public record StrayReplica(
         TopicPartition partition,
@@ -20,9 +22,23 @@ public record StrayReplica(
         long sizeBytes,
         long endOffset,
         int lastEpoch,
-        int highestEpoch) {
+        int highestEpoch,
+        Optional<LogHistory> history) {
     /** The name of a directory that was set aside has room for at least so much of a topic's name. */
     private static final int UNSHORTENED_LENGTH = 180;
+
+    /** Without a history. */
+    public StrayReplica(
+            TopicPartition partition,
+            Optional<TopicId> topicId,
+            Kind kind,
+            String path,
+            long sizeBytes,
+            long endOffset,
+            int lastEpoch,
+            int highestEpoch) {
+        this(partition, topicId, kind, path, sizeBytes, endOffset, lastEpoch, highestEpoch, Optional.empty());
+    }
 
     /** Why a log is stray. */
     public enum Kind {

@@ -17,6 +17,9 @@ import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.internal.InheritedCommit;
+import io.tidemark.model.internal.LogHistory;
+import io.tidemark.replication.internal.CommitFiles;
 import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Became;
 import io.tidemark.replication.partition.Follower;
@@ -72,6 +75,7 @@ public final class ReplicaManager {
     private final List<Cancellable> timers = new ArrayList<>();
     private final AtomicLong retiredCuts = new AtomicLong();
     private volatile Consumer<Partition> roleListener = partition -> {};
+    private volatile Optional<InheritedCommits> commits = Optional.empty();
     private int controllerId = -1;
     private List<Follower> registered = List.of();
 
@@ -128,12 +132,20 @@ public final class ReplicaManager {
         this.scheduler = scheduler;
         this.clock = clock;
         this.following = new Following(others.assignments());
-        this.strays = new StrayLogs(storage.logs(), others.partitions());
+        this.strays = new StrayLogs(storage.logs(), others.partitions(), this::history);
     }
 
     /** The listener hears of each replica whose role may have changed, with no lock held. Not part of the API. */
     public void listenToRoles(Consumer<Partition> listener) {
         roleListener = roleListener.andThen(listener);
+    }
+
+    /** Where leaders record that they commit older batches. To be called before the first update. Not part of the API. */
+    public void recordCommitsIn(CommitFiles files, Scheduler background) {
+        if (settings.rules().keeps(SafetyRule.INHERITED_COMMIT_IS_RECORDED)) {
+            commits = Optional.of(
+                    new InheritedCommits(files, storage, background, leader -> signal(leader, leader.onLocalForced())));
+        }
     }
 
     /** Reads the checkpoints, then starts what is periodic. To be called once, before the first update. */
@@ -152,6 +164,7 @@ public final class ReplicaManager {
         timers.forEach(Cancellable::cancel);
         timers.clear();
         others.proposals().close();
+        commits.ifPresent(InheritedCommits::close);
         for (Partition partition : partitions()) {
             guarded(partition.partition(), () -> stop(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER));
         }
@@ -252,6 +265,23 @@ public final class ReplicaManager {
     /** How far the logs go that a recovery election asks about, whatever roles they have. */
     public List<LogEndAnswer> logEnds(List<LogEndQuery> queries) {
         return queries.stream().map(this::logEnd).toList();
+    }
+
+    /** What this broker knows of a partition's commits, with or without a log of it. Not part of the API. */
+    public LogHistory history(LogEndQuery query) {
+        TopicPartition name = query.partition();
+        Optional<InheritedCommit> commit = commits.flatMap(all -> all.find(query.topicId(), name));
+        return storage.logs()
+                .find(name)
+                .filter(log -> log.topicId().equals(query.topicId()))
+                .map(log -> LogHistories.of(log, highWatermark(log), commit))
+                .orElseGet(() -> LogHistories.absent(commit));
+    }
+
+    private long highWatermark(Log log) {
+        return find(log.partition())
+                .map(replica -> replica.view().highWatermark())
+                .orElseGet(() -> storage.checkpoints().read(log.logDirectory(), log.partition()));
     }
 
     /** Writes the high watermarks of all replicas, carrying forward those of logs without one. */
@@ -398,6 +428,7 @@ public final class ReplicaManager {
                 highWatermark,
                 () -> storage.checkpoints().write(this::partitions));
         partition.consumerReads().listenToDamage(() -> onDamage(name));
+        commits.ifPresent(all -> all.serve(partition));
         others.partitions().put(partition);
         return partition;
     }

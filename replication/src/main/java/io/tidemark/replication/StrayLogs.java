@@ -8,6 +8,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.LogHistory;
 import io.tidemark.replication.partition.Partition;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,10 +29,12 @@ import java.util.stream.Stream;
 final class StrayLogs {
     private final LogRegistry logs;
     private final PartitionTable partitions;
+    private final Function<ReplicaManager.LogEndQuery, LogHistory> histories;
     private final Set<TopicPartition> unassigned = new ConcurrentSkipListSet<>();
     private boolean known;
 
-    StrayLogs(LogRegistry logs, PartitionTable partitions) {
+    StrayLogs(LogRegistry logs, PartitionTable partitions, Function<ReplicaManager.LogEndQuery, LogHistory> histories) {
+        this.histories = histories;
         this.logs = logs;
         this.partitions = partitions;
     }
@@ -105,7 +109,8 @@ final class StrayLogs {
                 log.sizeBytes(),
                 end.offset(),
                 end.lastEpoch(),
-                Math.max(pushedEpoch, Math.max(end.lastEpoch(), log.epochs().latest())));
+                Math.max(pushedEpoch, Math.max(end.lastEpoch(), log.epochs().latest())),
+                Optional.of(histories.apply(new ReplicaManager.LogEndQuery(log.topicId(), log.partition()))));
     }
 
     private static StrayReplica superseded(StrayReplica stray) {

@@ -15,6 +15,7 @@ import io.tidemark.model.StrayReplica;
 import io.tidemark.model.StrayReplica.Kind;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.LogHistory;
 import io.tidemark.replication.partition.LeaderAppend;
 import io.tidemark.replication.partition.MemoryLog;
 import io.tidemark.replication.partition.States;
@@ -22,7 +23,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +53,8 @@ final class StrayLogsTest {
 
         assertThat(strays())
                 .containsExactly(new StrayReplica(
-                        T0, Optional.of(ID), Kind.UNASSIGNED, "/logs/t-0", log(T0).sizeBytes(), 3, 4, 4));
+                        T0, Optional.of(ID), Kind.UNASSIGNED, "/logs/t-0", log(T0).sizeBytes(), 3, 4, 4,
+                        Optional.of(new LogHistory(0, -1, new TreeMap<>(Map.of(4, 3L)), Optional.empty()))));
         assertThat(broker.manager.strayCount()).isEqualTo(1);
     }
 

@@ -1,8 +1,10 @@
 package io.tidemark.core.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ClusterMark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +36,35 @@ final class ClusterMarkFilesTest {
         files.write(ClusterMark.NONE.withCount(6));
 
         assertThat(files.read()).isEqualTo(MARK);
+    }
+
+    @Test
+    void shouldRaiseTheCeilingUnderTheStoredMarkAndNeverLowerIt() {
+        files.write(MARK);
+        ClusterMarkFiles restarted = new ClusterMarkFiles(disk, DIRECTORIES);
+        assertThat(restarted.read()).isEqualTo(MARK);
+        assertThat(restarted.ceiling()).isEqualTo(-1);
+
+        restarted.requireCeiling(900);
+        assertThat(new ClusterMarkFiles(disk, DIRECTORIES).read()).isEqualTo(MARK);
+        restarted.write(MARK.withCount(8), 56);
+
+        assertThat(files.read()).isEqualTo(MARK.withCount(8));
+        assertThat(files.ceiling()).isEqualTo(900);
+    }
+
+    @Test
+    void shouldNeedOneDirectoryForTheCeilingAndReportTheOthers() throws IOException {
+        Path first = Path.of("/c");
+        ClusterMarkFiles failing = new ClusterMarkFiles(disk, List.of(first, Path.of("/d")));
+        assertThatThrownBy(() -> failing.requireCeiling(5)).isInstanceOf(KafkaStorageException.class);
+        assertThat(failing.ceiling()).isEqualTo(-1);
+
+        disk.createDurableDirectory(first);
+        failing.requireCeiling(5);
+
+        assertThat(failing.ceiling()).isEqualTo(5);
+        assertThat(failing.failures()).singleElement().asString().contains("/d/cluster-mark");
     }
 
     @Test

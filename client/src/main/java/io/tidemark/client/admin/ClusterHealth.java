@@ -131,7 +131,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: a replica has missed deletions that compaction has since removed, and waits to be copied afresh. */
         REPLICA_OUTDATED,
         /** A warning: two replicas of a compacted partition have different keys. */
-        REPLICAS_DIFFER
+        REPLICAS_DIFFER,
+        /** A warning: a broker cannot write the file by which it detects a restore of ZooKeeper and bounds its leader epochs. */
+        MARK_UNWRITABLE
     }
 
     /**
@@ -179,6 +181,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.REPLACED_INTERNAL_TOPIC
                     || problem.kind() == Kind.LISTENER_MISSING
                     || problem.kind() == Kind.TIER_STORE_UNINITIALIZED
+                    || problem.kind() == Kind.MARK_UNWRITABLE
                     || problem.kind() == Kind.TIER_UPLOAD_LAG
                     || problem.kind() == Kind.TIER_OLD_PURGE
                     || problem.kind() == Kind.TIER_NO_STORE

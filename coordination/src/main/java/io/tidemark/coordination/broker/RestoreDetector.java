@@ -163,7 +163,7 @@ public final class RestoreDetector {
             // Before the write, whose reply may be lost.
             onRestore.run();
             operations.addAll(RestoreNodes.announce(
-                    mark, epoch, nodes.get(ZkPaths.CONTROLLER), nodes.get(RestoreNodes.RESTORED)));
+                    mark, epoch, nodes.get(ZkPaths.CONTROLLER), nodes.get(RestoreNodes.RESTORED), rules));
         }
         session.multi(operations, answer -> {
             if (!answer.isOk()) {
@@ -177,7 +177,9 @@ public final class RestoreDetector {
                         storedCount,
                         before);
                 // On disk at once, so that a second restore of the same backup does not lead to the same epochs.
-                int announced = RestoreNodes.announcedEpoch(mark, epoch);
+                int announced = rules.keeps(SafetyRule.ANNOUNCED_EPOCH_IS_STORED)
+                        ? RestoreNodes.announcedEpoch(mark, epoch, rules)
+                        : 0;
                 seen = seen.afterControllerEpoch(announced);
                 onWritten(mark.afterControllerEpoch(announced), done);
             } else {
@@ -189,7 +191,9 @@ public final class RestoreDetector {
     private void onWritten(ClusterMark mark, @Nullable Runnable done) {
         writing = false;
         seen = seen.withCount(mark.count());
-        store.accept(mark);
+        if (rules.keeps(SafetyRule.MARK_IS_STORED)) {
+            store.accept(mark);
+        }
         if (waiting != null) {
             read();
             return;

@@ -10,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TierState;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
@@ -111,7 +112,7 @@ final class Adoption {
         int leaderEpoch =
                 Math.max((int) firstEpoch(draft, copies), topic.mirror().firstOwnEpoch());
         for (int number = topic.partitions().size(); number < partitions; number++) {
-            List<Integer> replicas = copies.holders(number);
+            List<Integer> replicas = copies.holders(number, draft.rules());
             if (replicas.isEmpty()) {
                 replicas = Assignment.spread(racks, List.of(), 1, spec.replicationFactor(), number)
                         .get(0);
@@ -135,7 +136,8 @@ final class Adoption {
      * the controller epoch by a thousand or more, so with its thousands a later adoption still gets a higher epoch.
      */
     private static long firstEpoch(ClusterDraft draft, StrayCopies copies) {
-        return copies.highestEpoch() + (1L + draft.controllerEpoch() / EPOCH_MARGIN) * EPOCH_MARGIN;
+        long gap = (1L + draft.controllerEpoch() / EPOCH_MARGIN) * EPOCH_MARGIN;
+        return copies.highestEpoch() + (draft.rules().keeps(SafetyRule.ADOPTION_LEAVES_GAP) ? gap : 1);
     }
 
     private static Optional<Answer.Refused> epochRefusal(ClusterDraft draft, StrayCopies copies) {
@@ -153,7 +155,7 @@ final class Adoption {
         List<Integer> replicas = adopted.replicas();
         LogEnd longest = copies.end(adopted.partition(), replicas.get(0));
         List<Member> isr = replicas.stream()
-                .filter(broker -> copies.end(adopted.partition(), broker).equals(longest))
+                .filter(broker -> copies.end(adopted.partition(), broker).compareTo(longest) == 0)
                 .map(draft.view()::entry)
                 .toList();
         TierState tier = TierChange.ofNewPartition(draft, topic, adopted.leaderEpoch());
@@ -241,7 +243,7 @@ final class Adoption {
                     "topic " + topic.name() + " exists and keeps its settings; change them with topic alter");
         }
         List<Integer> missing = IntStream.range(topic.partitions().size(), partitions)
-                .filter(number -> copies.holders(number).isEmpty())
+                .filter(number -> !copies.has(number))
                 .limit(MISSING_SHOWN)
                 .boxed()
                 .toList();

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * The {@link RecoveryElection} of a partition that a restore has {@linkplain RestoreFence fenced} (I23). Neither its in-sync set nor
- * its assignment can be trusted, so every broker of the cluster is asked. The longest log leads, in an epoch above that of every
- * log, and the next longest become the other replicas. Copies on other brokers stay where they are, as strays.
+ * its assignment can be trusted, so every broker of the cluster is asked. The {@linkplain LogRank best log} leads, in an epoch above
+ * every log and every broker's ceiling, and the next longest become the other replicas. Copies on other brokers stay where they are, as strays.
  *
  * <p>The round of a topic's last partition also asks for the partition after it. If a broker has that log, the partition was added
  * after the backup: it is created again, fenced, and gets a round of its own.
@@ -34,8 +34,9 @@ final class RestoreElection {
      * @return whether a partition was added
      */
     static boolean elect(ClusterDraft draft, PartitionState partition, RecoveryRound round) {
+        Comparator<LogEnd> rank = LogRank.among(round.answers().values(), draft.rules());
         Comparator<Integer> longestFirst =
-                Comparator.comparing(id -> round.answers().getOrDefault(id, LogEnd.EMPTY), Comparator.reverseOrder());
+                Comparator.comparing(id -> round.answers().getOrDefault(id, LogEnd.EMPTY), rank.reversed());
         // The sort is stable, so assigned replicas win ties, in their order.
         List<Integer> ranked = Stream.concat(partition.replicas().stream(), round.answers().keySet().stream())
                 .distinct()
@@ -49,9 +50,10 @@ final class RestoreElection {
         if (!replicas.equals(partition.replicas())) {
             RestoreFence.dropReassignments(draft, move -> move.partition().equals(partition.partition()));
         }
-        int lastEpoch = Objects.requireNonNull(round.answers().get(winner)).lastEpoch();
-        PartitionState above =
-                lastEpoch > partition.leaderEpoch() ? RestoreFence.raised(partition, lastEpoch) : partition;
+        int used = round.answers().values().stream()
+                .mapToInt(log -> Math.max(LogRank.highestEpoch(log), log.epochCeiling()))
+                .reduce(-1, Math::max);
+        PartitionState above = used > partition.leaderEpoch() ? RestoreFence.raised(partition, used) : partition;
         PartitionState placed = RestoreFence.fenced(above, partition.partition(), replicas);
         Optional<TopicPartition> added =
                 probe(draft, partition).filter(next -> !round.holdNext().isEmpty());

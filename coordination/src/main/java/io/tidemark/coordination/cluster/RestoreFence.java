@@ -58,13 +58,14 @@ public final class RestoreFence {
             return new ClusterDraft(loaded, rules).decide();
         }
         NextProducerIds stored = loaded.producerIds();
-        long nextId = Math.max(stored.nextId(), ClockFloors.producerId(start.wallMs()));
+        long idFloor = rules.keeps(SafetyRule.PRODUCER_IDS_FOLLOW_CLOCK) ? ClockFloors.producerId(start.wallMs()) : 0;
+        long nextId = Math.max(stored.nextId(), idFloor);
         ClusterDraft draft =
                 new ClusterDraft(loaded.withProducerIds(new NextProducerIds(nextId, stored.version())), rules);
         int floor = ClockFloors.epoch(start.wallMs());
         if (start.restored().isPresent()) {
-            fence(draft, start.restored().get(), floor);
-        } else if (start.cold() && loaded.incarnations().size() > 1) {
+            fence(draft, start.restored().get(), rules.keeps(SafetyRule.RESTORED_EPOCHS_FOLLOW_CLOCK) ? floor : 0);
+        } else if (start.cold() && loaded.incarnations().size() > 1 && rules.keeps(SafetyRule.COLD_START_RAISES_EPOCHS)) {
             draft.forEachPartition(partition -> {
                 if (partition.leaderEpoch() < floor) {
                     draft.put(raised(partition, floor));

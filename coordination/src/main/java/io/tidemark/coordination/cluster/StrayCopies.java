@@ -1,6 +1,7 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerStrays;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import java.util.ArrayList;
@@ -15,8 +16,7 @@ import java.util.function.BinaryOperator;
 
 /** The copies of one topic that an adoption can use: for each partition, the one that each broker would serve. */
 final class StrayCopies {
-    private static final Comparator<StrayReplica> BY_LENGTH =
-            Comparator.comparing(stray -> new LogEnd(stray.lastEpoch(), stray.endOffset()));
+    private static final Comparator<StrayReplica> BY_LENGTH = Comparator.comparing(stray -> end(stray));
 
     private final NavigableMap<Integer, SortedMap<Integer, StrayReplica>> byPartition = new TreeMap<>();
 
@@ -51,23 +51,32 @@ final class StrayCopies {
     int highestEpoch() {
         return byPartition.values().stream()
                 .flatMap(copies -> copies.values().stream())
-                .mapToInt(stray -> Math.max(stray.lastEpoch(), stray.highestEpoch()))
+                .mapToInt(stray -> Math.max(LogRank.highestEpoch(end(stray)), stray.highestEpoch()))
                 .reduce(-1, Math::max);
     }
 
-    /** The brokers that have a copy of the partition, the longest log first. Equal logs take turns, which spreads the leaders. */
-    List<Integer> holders(int partition) {
+    /** The brokers that have a copy of the partition, the best log first. Equal logs take turns, which spreads the leaders. */
+    List<Integer> holders(int partition, SafetyRules rules) {
         SortedMap<Integer, StrayReplica> copies = byPartition.getOrDefault(partition, new TreeMap<>());
         List<Integer> brokers = new ArrayList<>(copies.keySet());
         Collections.rotate(brokers, -partition);
-        brokers.sort(
-                Comparator.comparing((Integer broker) -> end(partition, broker)).reversed());
+        Comparator<LogEnd> rank =
+                LogRank.among(copies.values().stream().map(StrayCopies::end).toList(), rules);
+        brokers.sort(Comparator.comparing(broker -> end(partition, broker), rank.reversed()));
         return brokers;
     }
 
     /** Where the broker's copy ends; {@link LogEnd#EMPTY} if it has none. */
     LogEnd end(int partition, int brokerId) {
         StrayReplica copy = byPartition.getOrDefault(partition, new TreeMap<>()).get(brokerId);
-        return copy == null ? LogEnd.EMPTY : new LogEnd(copy.lastEpoch(), copy.endOffset());
+        return copy == null ? LogEnd.EMPTY : end(copy);
+    }
+
+    private static LogEnd end(StrayReplica copy) {
+        return new LogEnd(copy.lastEpoch(), copy.endOffset(), -1, copy.history());
+    }
+
+    boolean has(int partition) {
+        return byPartition.containsKey(partition);
     }
 }

@@ -5,7 +5,9 @@ import io.tidemark.coordination.broker.Push;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.LogHistory;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +32,26 @@ public interface BrokerCommands extends PeerIdentifier {
     /** Which log. */
     record LogQuery(TopicId topicId, TopicPartition partition) {}
 
-    /** @param brokerEpoch of the broker when it answered */
-    record LogEnds(long brokerEpoch, List<LogEndAnswer> ends) {}
+    /**
+     * @param brokerEpoch of the broker when it answered
+     * @param epochCeiling the broker has had no role in a higher leader epoch; -1 if it does not say
+     */
+    record LogEnds(long brokerEpoch, List<LogEndAnswer> ends, int epochCeiling) {
+        /** Of an older broker. */
+        public LogEnds(long brokerEpoch, List<LogEndAnswer> ends) {
+            this(brokerEpoch, ends, -1);
+        }
+    }
 
-    /** @param lastEpoch -1 for an empty or absent log */
-    record LogEndAnswer(TopicPartition partition, boolean present, int lastEpoch, long logEndOffset) {}
+    /**
+     * @param lastEpoch -1 for an empty or absent log
+     * @param history not part of the API
+     */
+    record LogEndAnswer(
+            TopicPartition partition, boolean present, int lastEpoch, long logEndOffset, Optional<LogHistory> history) {
+        /** Of an older broker. */
+        public LogEndAnswer(TopicPartition partition, boolean present, int lastEpoch, long logEndOffset) {
+            this(partition, present, lastEpoch, logEndOffset, Optional.empty());
+        }
+    }
 }

@@ -113,7 +113,11 @@ final class CommandRunner {
                 .filter(end -> end.present() || term.committed().partition(end.partition()) != null)
                 .forEach(end -> ends.put(
                         end.partition(),
-                        end.present() ? new LogEnd(end.lastEpoch(), end.logEndOffset()) : LogEnd.EMPTY));
+                        new LogEnd(
+                                end.present() ? end.lastEpoch() : LogEnd.EMPTY.lastEpoch(),
+                                end.present() ? end.logEndOffset() : LogEnd.EMPTY.endOffset(),
+                                answer.epochCeiling(),
+                                end.history())));
         return ends;
     }
 

@@ -60,6 +60,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private @Nullable DeadBrokers deadBrokers;
     private UnreadableNodes unreadable = new UnreadableNodes();
     private Cancellable reload = () -> {};
+    private Cancellable survey = () -> {};
     private long lastToken;
     private boolean stopped;
     /** Incremented at each election and resignation, so that a state loaded for an earlier term is dropped. */
@@ -323,8 +324,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
         store.commitParts(loaded.rollback(), outcome -> {
             if (outcome != StateStore.Outcome.COMMITTED) {
                 onOver.run();
+            } else if (mine == office && listener.isColdStart()) {
+                Runnable proceed = () -> start.prepare(store, state, unreadable, true, onPrepared, onOver);
+                survey = start.survey(state, settings.sessionTimeout(), proceed, onOver);
             } else if (mine == office) {
-                start.prepare(store, state, unreadable, listener.isColdStart(), onPrepared, onOver);
+                start.prepare(store, state, unreadable, false, onPrepared, onOver);
             }
         });
     }
@@ -374,6 +378,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private void endTerm() {
         office++;
         reload.cancel();
+        survey.cancel();
         BrokerWatch<BrokerRegistration> watch = brokers;
         if (watch != null) {
             watch.close();

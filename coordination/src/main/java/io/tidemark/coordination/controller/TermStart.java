@@ -6,10 +6,16 @@ import io.tidemark.coordination.cluster.RestoreFence;
 import io.tidemark.coordination.zookeeper.RestoreNodes;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkOp;
+import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.ClusterMark;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.runtime.Cancellable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,6 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TermStart {
     private static final Logger LOG = LoggerFactory.getLogger(TermStart.class);
+    private static final Duration LONGEST_SURVEY = Duration.ofSeconds(3);
 
     private final ControllerPorts ports;
     private final Mandate mandate;
@@ -34,6 +41,41 @@ final class TermStart {
         this.mandate = mandate;
         this.rules = rules;
         ports.session().get(RestoreNodes.RESTORED, ZkSession.ZkWatch.NONE, answer -> announcement = answer);
+    }
+
+    /**
+     * For a cold controller, before {@link #prepare}: runs a {@link LogSurvey}, and announces the restore that it finds.
+     *
+     * @param resign runs after an announcement, whatever its outcome: the next cold controller reads it, or asks again
+     * @return stops the survey
+     */
+    Cancellable survey(ClusterState loaded, Duration sessionTimeout, Runnable proceed, Runnable resign) {
+        if (announcement.kind() != ZkResult.Kind.NO_NODE
+                || loaded.incarnations().size() <= 1
+                || !rules.keeps(SafetyRule.COLD_START_ASKS_LOGS)
+                || !rules.keeps(SafetyRule.RESTORE_IS_NOTICED)) {
+            proceed.run();
+            return () -> {};
+        }
+        LogSurvey survey = new LogSurvey(ports, loaded, isRestored -> {
+            if (isRestored) {
+                announce(resign);
+            } else {
+                proceed.run();
+            }
+        });
+        survey.start(Collections.min(List.of(sessionTimeout.dividedBy(2), LONGEST_SURVEY)));
+        return survey::cancel;
+    }
+
+    /** Under the mandate: a log may rightly be ahead of what a deposed controller has loaded. */
+    private void announce(Runnable done) {
+        ports.session().get(ZkPaths.CONTROLLER_EPOCH, ZkSession.ZkWatch.NONE, epoch -> {
+            List<ZkOp> operations = new ArrayList<>(List.of(mandate.check()));
+            operations.addAll(RestoreNodes.announce(ClusterMark.NONE, epoch.value(), null, null, rules));
+            operations.add(new ZkOp.Delete(ZkPaths.CONTROLLER, ZkSession.ANY_VERSION));
+            ports.session().multi(operations, answer -> done.run());
+        });
     }
 
     /**

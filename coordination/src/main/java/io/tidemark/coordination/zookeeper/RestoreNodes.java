@@ -2,6 +2,8 @@ package io.tidemark.coordination.zookeeper;
 
 import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.model.ClusterMark;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.wire.store.v1.ClusterMarkNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +70,19 @@ public final class RestoreNodes {
      */
     public static List<ZkOp> announce(
             ClusterMark seen, @Nullable ZkNode epoch, @Nullable ZkNode controller, @Nullable ZkNode restored) {
+        return announce(seen, epoch, controller, restored, SafetyRules.ALL);
+    }
+
+    /** The same under these rules. */
+    public static List<ZkOp> announce(
+            ClusterMark seen,
+            @Nullable ZkNode epoch,
+            @Nullable ZkNode controller,
+            @Nullable ZkNode restored,
+            SafetyRules rules) {
         ClusterMark reported =
                 seen.merge(decode(RESTORED, restored).toOptional().orElse(ClusterMark.NONE));
-        int raised = announcedEpoch(seen, epoch);
+        int raised = announcedEpoch(seen, epoch, rules);
         String carry = epoch == null
                 ? ZkCodec.NOTHING_CARRIED
                 : ZkCodec.decodeControllerEpoch(epoch.data()).carry();
@@ -85,7 +97,13 @@ public final class RestoreNodes {
 
     /** The controller epoch that {@link #announce} writes. */
     public static int announcedEpoch(ClusterMark seen, @Nullable ZkNode epoch) {
-        return Math.max(controllerEpoch(epoch), seen.controllerEpoch()) + CONTROLLER_EPOCH_GAP;
+        return announcedEpoch(seen, epoch, SafetyRules.ALL);
+    }
+
+    /** The same under these rules. */
+    public static int announcedEpoch(ClusterMark seen, @Nullable ZkNode epoch, SafetyRules rules) {
+        int gap = rules.keeps(SafetyRule.RESTORE_LEAVES_GAP) ? CONTROLLER_EPOCH_GAP : 0;
+        return Math.max(controllerEpoch(epoch), seen.controllerEpoch()) + gap;
     }
 
     /** The epoch in {@link ZkPaths#CONTROLLER_EPOCH}; 0 if the node is absent or unreadable. */

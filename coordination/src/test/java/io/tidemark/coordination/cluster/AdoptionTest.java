@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.ClusterEvent.AdoptionRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
+import io.tidemark.mapping.StraysMapper;
 import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ClusterUpdate;
@@ -16,7 +17,10 @@ import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.InheritedCommit;
+import io.tidemark.model.internal.LogHistory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +51,19 @@ final class AdoptionTest {
         assertThat(state.isrIds()).containsExactly(3);
         assertThat(state.leaderEpoch()).isEqualTo(6 + Adoption.EPOCH_MARGIN);
         assertThat(state.partitionEpoch()).isPositive();
+    }
+
+    @Test
+    void shouldLetACommittedLogLeadAgainstADeposedLeadersBatches() {
+        Optional<InheritedCommit> commit = Optional.of(new InheritedCommit(70, 4, 900));
+        copy(1, new LogHistory(900, 4, new TreeMap<>(Map.of(4, 900L)), commit));
+        copy(2, new LogHistory(800, 4, new TreeMap<>(Map.of(4, 850L, 5, 950L)), Optional.empty()));
+        copy(3, new LogHistory(800, 4, new TreeMap<>(Map.of(4, 900L)), Optional.empty()));
+
+        adopt(new TopicAdoption("t"));
+
+        assertThat(cluster.partition().isrIds()).containsExactly(1, 3);
+        assertThat(cluster.partition().leaderEpoch()).isEqualTo(70 + Adoption.EPOCH_MARGIN);
     }
 
     @Test
@@ -193,6 +210,22 @@ final class AdoptionTest {
                         endOffset,
                         lastEpoch,
                         lastEpoch + 1));
+    }
+
+    /** As it arrives from its broker. */
+    private void copy(int broker, LogHistory history) {
+        int lastEpoch = history.epochEnds().lastKey();
+        StrayReplica copy = new StrayReplica(
+                new TopicPartition("t", 0),
+                Optional.of(TOPIC_ID),
+                StrayReplica.Kind.UNASSIGNED,
+                "/",
+                1,
+                Collections.max(history.epochEnds().values()),
+                lastEpoch,
+                lastEpoch,
+                Optional.of(history));
+        disks.put(broker, List.of(StraysMapper.fromWire(StraysMapper.toWire(copy))));
     }
 
     private List<BrokerStrays> lists() {

@@ -8,6 +8,7 @@ import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.internal.CommitGate;
 import io.tidemark.replication.partition.IsrProposal.ProposedMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,7 @@ final class LeaderRole {
     private long flushedByFollowers;
     private PartitionState confirmed;
     private boolean localConfirmed;
+    private LongPredicate mayCommit = CommitGate.OPEN;
     private @Nullable IsrProposal proposal;
     private LogOffset counted;
 
@@ -94,6 +97,11 @@ final class LeaderRole {
     /** Where the epoch begins in this log. */
     LogEnd epochStart() {
         return epochStart;
+    }
+
+    /** Adds a condition on each offset to which the high watermark is about to rise. */
+    void commitOnlyIf(LongPredicate condition) {
+        mayCommit = condition;
     }
 
     /** The pending proposal, if any. */
@@ -418,6 +426,8 @@ final class LeaderRole {
                 lowest = proved.offset() < lowest.offset() ? proved : lowest;
             }
         }
-        return highWatermark.raiseTo(lowest);
+        return lowest.offset() > highWatermark.offset()
+                && mayCommit.test(lowest.offset())
+                && highWatermark.raiseTo(lowest);
     }
 }

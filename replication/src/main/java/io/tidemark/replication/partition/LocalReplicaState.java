@@ -12,6 +12,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
+import io.tidemark.replication.internal.CommitGate;
 import io.tidemark.replication.internal.CompactionNews;
 import io.tidemark.replication.partition.Became.Change;
 import io.tidemark.replication.partition.PartitionView.Role;
@@ -44,6 +45,7 @@ final class LocalReplicaState {
     private final Truncations truncations;
     private final MissedDeletions missed;
     private final KeyComparison comparison;
+    private final CommitGate commitGate = new CommitGate();
 
     /** The last checkpointed high watermark, to which {@code replica.truncation=high-watermark} truncates. */
     private long checkpointedHighWatermark;
@@ -134,6 +136,16 @@ final class LocalReplicaState {
 
     KeyComparison comparison() {
         return comparison;
+    }
+
+    CommitGate commitGate() {
+        return commitGate;
+    }
+
+    /** May be called without the lock. */
+    boolean isInSync() {
+        PartitionState state = published.state();
+        return state != null && state.inIsr(localBrokerId);
     }
 
     /** An advance in which nothing changed. */
@@ -513,6 +525,9 @@ final class LocalReplicaState {
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);
         provedBefore.forEach((id, offset) ->
                 role.inherit(id, located(Math.min(offset, epochStart.offset()), epochStart)));
+        if (mode.opensEpoch()) {
+            role.commitOnlyIf(commitGate.of(state.leaderEpoch(), epochStart, highWatermark.offset(), log.epochs()));
+        }
         leader = role;
         return role.onLocalEnd(countedEnd());
     }

@@ -25,6 +25,7 @@ import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.fetch.ReplicaFetch;
+import io.tidemark.replication.internal.CommitGate;
 import io.tidemark.replication.internal.ReadPermit;
 import io.tidemark.replication.internal.ReplicaCompaction;
 import java.nio.ByteBuffer;
@@ -64,7 +65,6 @@ public final class Partition {
     private final ConsumerReads consumerReads;
     private final ReadPermit readPermit;
     private final ReplicaCompaction compaction;
-    private final int localBrokerId;
     private final LongSupplier localBrokerEpoch;
     private final Runnable checkpoint;
     private final ReentrantLock lock = new ReentrantLock();
@@ -94,7 +94,6 @@ public final class Partition {
             Runnable checkpoint) {
         this.checkpoint = checkpoint;
         this.log = log;
-        this.localBrokerId = localBrokerId;
         this.localBrokerEpoch = localBrokerEpoch;
         this.replica = new LocalReplicaState(log, localBrokerId, settings, initialHighWatermark);
         this.reads = new LogReads(log, replica.tier(), settings.rules());
@@ -102,7 +101,7 @@ public final class Partition {
                 log, reads, replica.tier(), localBrokerId, replica::published, this::onAppended, settings.rules());
         this.deletions = new LeaderDeletions(log, localBrokerId, replica);
         this.compaction = new CompactedReplica(log, replica, this::lockedCutting, settings.rules());
-        this.readPermit = new ReadPermit(log.partition(), this::view, this::isInSync);
+        this.readPermit = new ReadPermit(log.partition(), this::view, replica::isInSync);
         this.consumerReads =
                 new ConsumerReads(log, reads, localBrokerId, replica, readPermit, settings.rules(), this::locked);
     }
@@ -149,9 +148,9 @@ public final class Partition {
         return readPermit;
     }
 
-    private boolean isInSync() {
-        PartitionState state = replica.published().state();
-        return state != null && state.inIsr(localBrokerId);
+    /** For the record of inherited commits. Not part of the API. */
+    public CommitGate commitGate() {
+        return replica.commitGate();
     }
 
     /** The published snapshot, against which delayed requests check their conditions. One volatile read. */

@@ -9,6 +9,7 @@ import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.PushApplication;
 import io.tidemark.server.metadata.RefusedLeaderships;
+import io.tidemark.server.restore.EpochCeiling;
 import io.tidemark.server.restore.Inventory;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public final class ControllerCommands {
     private final ReplicaManager replicas;
     private final MetadataCache metadata;
     private final BrokerEpoch epoch;
+    private final EpochCeiling ceiling;
     private final PushApplication pushes;
 
     ControllerCommands(
@@ -40,6 +42,7 @@ public final class ControllerCommands {
         this.loop = context.environment().loops().open(LOOP);
         this.replicas = local.replication().replicas();
         this.epoch = epoch;
+        this.ceiling = logs.ceiling();
         RefusedLeaderships refusals = new RefusedLeaderships(brokerId, metadata, replicas::find);
         InSyncCensus inSync = new InSyncCensus(brokerId);
         PushApplication.Observer observer = new PushApplication.Observer() {
@@ -56,6 +59,7 @@ public final class ControllerCommands {
                     logs.storage().raiseFormat(update.format());
                     storedFormat = update.format();
                 }
+                logs.coverEpochs(update);
                 peers.brokersAre(update.brokers().values());
             }
 
@@ -90,15 +94,15 @@ public final class ControllerCommands {
 
     /** The ends of these logs, under the current broker epoch. */
     public BrokerCommands.LogEnds logEnds(List<BrokerCommands.LogQuery> queries) {
-        List<ReplicaManager.LogEndAnswer> ends = replicas.logEnds(queries.stream()
-                .map(query -> new ReplicaManager.LogEndQuery(query.topicId(), query.partition()))
-                .toList());
         return new BrokerCommands.LogEnds(
-                epoch.current(),
-                ends.stream()
-                        .map(end -> new BrokerCommands.LogEndAnswer(
-                                end.partition(), end.present(), end.lastEpoch(), end.endOffset()))
-                        .toList());
+                epoch.current(), queries.stream().map(this::logEnd).toList(), ceiling.reported());
+    }
+
+    private BrokerCommands.LogEndAnswer logEnd(BrokerCommands.LogQuery asked) {
+        ReplicaManager.LogEndQuery query = new ReplicaManager.LogEndQuery(asked.topicId(), asked.partition());
+        ReplicaManager.LogEndAnswer end = replicas.logEnds(List.of(query)).get(0);
+        return new BrokerCommands.LogEndAnswer(
+                end.partition(), end.present(), end.lastEpoch(), end.endOffset(), Optional.of(replicas.history(query)));
     }
 
     /** Gives {@link Inventory#of} to the callback, on the loop. Callable from any thread. */

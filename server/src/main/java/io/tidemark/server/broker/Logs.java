@@ -6,7 +6,10 @@ import io.tidemark.core.config.BatchSizeLimit;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageLatch;
+import io.tidemark.model.ClusterUpdate;
 import io.tidemark.server.metrics.LimitMeters;
+import io.tidemark.server.restore.EpochCeiling;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,7 @@ final class Logs {
     private final LogDirectories directories;
     private final PushReceiver pushes;
     private final RestoreDetector restores;
+    private final EpochCeiling ceiling;
 
     /** Claims the directories for the cluster, and recovers their logs. */
     Logs(BrokerContext context, Storage storage, String clusterId) throws StartFailure {
@@ -35,13 +39,16 @@ final class Logs {
                         "message.max.bytes", context.config().log().messages().maxBytes())
                 .ifPresent(why -> LOG.warn("{}; larger batches are refused", why));
         pushes = new PushReceiver(environment.rules());
+        ceiling = new EpochCeiling(context.config().brokerId(), storage.marks(), environment.rules());
+        context.health().add(ceiling::findings);
         restores = new RestoreDetector(
                 context.zooKeeper().session(),
                 context.zooKeeper().loop(),
                 new RestoreDetector.Local(
                         context.config().brokerId(),
-                        storage.marks().read(),
-                        storage::storeMark,
+                        ceiling.markAtStart(),
+                        // In the background, where no push waits for the fsync.
+                        mark -> environment.logScheduler().schedule(Duration.ZERO, () -> ceiling.store(mark)),
                         pushes::zooKeeperRestored),
                 environment.rules());
     }
@@ -61,6 +68,20 @@ final class Logs {
 
     RestoreDetector restores() {
         return restores;
+    }
+
+    /** Makes the ceiling cover the update's roles. If no disk takes it the process halts, so that other brokers get them. */
+    void coverEpochs(ClusterUpdate update) {
+        try {
+            ceiling.cover(update);
+        } catch (KafkaStorageException e) {
+            storageFailures.onStorageFailure(e);
+            throw e;
+        }
+    }
+
+    EpochCeiling ceiling() {
+        return ceiling;
     }
 
     /** @param cleanly whether to flush the logs and mark them clean; halts the process if that fails */

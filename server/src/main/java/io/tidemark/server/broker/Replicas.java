@@ -8,6 +8,7 @@ import io.tidemark.replication.HighWatermarkCheckpointer;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.follower.FetcherConfig;
+import io.tidemark.replication.internal.CommitFiles;
 import io.tidemark.replication.internal.DiskIo;
 import io.tidemark.replication.internal.FetcherSpread;
 import io.tidemark.replication.partition.ReplicaSettings;
@@ -71,6 +72,8 @@ final class Replicas {
                 environment.budget().maxReplicas(),
                 context.metadata()::view,
                 logs.directories());
+        CommitFiles commits = new CommitFiles(environment.files(), logs.directories().directories());
+        replication.replicas().recordCommitsIn(commits, environment.logScheduler());
         replication.replicas().startup();
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));
         sampling = environment.logScheduler().scheduleEvery(DiskIo.SAMPLE_INTERVAL, sample);

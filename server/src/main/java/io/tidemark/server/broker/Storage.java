@@ -17,12 +17,10 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
 import io.tidemark.core.log.StartCheck;
 import io.tidemark.model.BrokerRegistration;
-import io.tidemark.model.ClusterMark;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Randomness;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -250,11 +248,6 @@ final class Storage {
     /** How far this broker had seen the cluster get; to be closed before the logs. */
     ClusterMarkFiles marks() {
         return marks;
-    }
-
-    /** Writes the mark in the background, where no push waits for the fsync. */
-    void storeMark(ClusterMark mark) {
-        environment.logScheduler().schedule(Duration.ZERO, () -> marks.write(mark));
     }
 
     /** What forces the logs in the background; to be closed before them. */

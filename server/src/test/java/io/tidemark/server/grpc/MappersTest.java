@@ -26,6 +26,8 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.model.TxnProtocol;
+import io.tidemark.model.internal.InheritedCommit;
+import io.tidemark.model.internal.LogHistory;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.internal.CompactionNews;
@@ -38,12 +40,15 @@ import io.tidemark.server.txn.TxnPeers;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
 import io.tidemark.wire.internal.v1.DescribeLogEndsRequest;
+import io.tidemark.wire.internal.v1.DescribeLogEndsResponse;
 import io.tidemark.wire.internal.v1.LogEndQuery;
 import io.tidemark.wire.internal.v1.PushResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -171,15 +176,21 @@ final class MappersTest {
     @Test
     void shouldCarryLogEnds() {
         // given
+        LogHistory history =
+                new LogHistory(5, 9, new TreeMap<>(Map.of(9, 8L)), Optional.of(new InheritedCommit(14, 11, 20)));
         LogEnds ends = new LogEnds(
                 77,
                 List.of(
-                        new LogEndAnswer(PARTITION, true, 11, 1L << 40),
-                        new LogEndAnswer(new TopicPartition("orders", 4), false, -1, 0)));
+                        new LogEndAnswer(PARTITION, true, 11, 1L << 40, Optional.of(history)),
+                        new LogEndAnswer(new TopicPartition("orders", 4), false, -1, 0)),
+                30);
         List<LogQuery> queries = List.of(new LogQuery(TOPIC_ID, PARTITION));
 
         // then
         assertThat(CommandMapper.fromWire(CommandMapper.toWire(ends))).isEqualTo(ends);
+        assertThat(CommandMapper.fromWire(DescribeLogEndsResponse.getDefaultInstance())
+                        .epochCeiling())
+                .isEqualTo(-1);
         assertThat(CommandMapper.fromWire(CommandMapper.toWire(77, queries))).isEqualTo(queries);
     }
 

@@ -151,6 +151,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case MIRROR_SOURCE_IN_USE -> ofLink("Source still in use");
             case COORDINATOR_STATE_UNREADABLE, COORDINATOR_HANDED_OVER ->
                 new Advice("Coordinator cannot load everything", "See the broker's log.", "");
+            case MARK_UNWRITABLE -> new Advice("Cannot write its mark", "", "");
             case DELETIONS_WAITING, REPLICA_OUTDATED -> new Advice("Replica lacks deletions", "", "");
             case REPLICAS_DIFFER -> new Advice("Replicas differ", "", "");
             case OTHER -> new Advice("Reported by a newer broker", "", "");

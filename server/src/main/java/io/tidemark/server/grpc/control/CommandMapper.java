@@ -6,6 +6,7 @@ import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
 import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
+import io.tidemark.mapping.internal.LogHistoryMapper;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -141,14 +142,16 @@ public final class CommandMapper {
 
     public static DescribeLogEndsResponse toWire(LogEnds ends) {
         DescribeLogEndsResponse.Builder wire =
-                DescribeLogEndsResponse.newBuilder().setBrokerEpoch(ends.brokerEpoch());
-        ends.ends()
-                .forEach(end -> wire.addEnds(LogEnd.newBuilder()
-                        .setTopic(end.partition().topic())
-                        .setPartition(end.partition().partition())
-                        .setPresent(end.present())
-                        .setLastEpoch(end.lastEpoch())
-                        .setLogEndOffset(end.logEndOffset())));
+                DescribeLogEndsResponse.newBuilder().setBrokerEpoch(ends.brokerEpoch()).setEpochCeiling(ends.epochCeiling());
+        for (LogEndAnswer end : ends.ends()) {
+            LogEnd.Builder added = wire.addEndsBuilder()
+                    .setTopic(end.partition().topic())
+                    .setPartition(end.partition().partition())
+                    .setPresent(end.present())
+                    .setLastEpoch(end.lastEpoch())
+                    .setLogEndOffset(end.logEndOffset());
+            end.history().map(LogHistoryMapper::toWire).ifPresent(added::setHistory);
+        }
         return wire.build();
     }
 
@@ -159,8 +162,9 @@ public final class CommandMapper {
                         new TopicPartition(end.getTopic(), end.getPartition()),
                         end.getPresent(),
                         end.getLastEpoch(),
-                        end.getLogEndOffset())));
-        return new LogEnds(wire.getBrokerEpoch(), ends);
+                        end.getLogEndOffset(),
+                        end.hasHistory() ? Optional.of(LogHistoryMapper.fromWire(end.getHistory())) : Optional.empty())));
+        return new LogEnds(wire.getBrokerEpoch(), ends, wire.hasEpochCeiling() ? wire.getEpochCeiling() : -1);
     }
 
     private static Optional<Push.Answer> answer(PushResponse wire, Push.Result result) {

@@ -1,0 +1,21 @@
+package io.tidemark.model.internal;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a broker knows about a partition's commits, for an election that has only the disks to go by.
+ *
+ * @param highWatermark of its log; it may be behind
+ * @param committedEpoch of the last batch below that; -1 if there is none
+ * @param epochEnds where the batches of that epoch and of each later one end
+ * @param commit the last one that this broker has recorded, whether or not it still has the log
+ */
+public record LogHistory(
+        long highWatermark, int committedEpoch, SortedMap<Integer, Long> epochEnds, Optional<InheritedCommit> commit) {
+    public LogHistory {
+        epochEnds = Collections.unmodifiableSortedMap(new TreeMap<>(epochEnds));
+    }
+}
