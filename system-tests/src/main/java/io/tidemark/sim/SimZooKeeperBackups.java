@@ -6,13 +6,12 @@ import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
-import io.tidemark.core.checkpoint.ClusterMarkFiles;
 import io.tidemark.model.ClusterMark;
+import io.tidemark.model.PartitionState;
+import io.tidemark.sim.check.ProducerIdsOnce;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The operator who archives ZooKeeper's data and restores it. */
@@ -21,15 +20,35 @@ public final class SimZooKeeperBackups {
     private static final Duration RESTORE_TAKES = Duration.ofMinutes(1);
 
     private final SimCluster cluster;
+    private final RestoreWitnesses witnesses;
     private @Nullable Runnable latest;
+    private @Nullable RestoreCheck check;
 
     public SimZooKeeperBackups(SimCluster cluster) {
         this.cluster = cluster;
+        this.witnesses = new RestoreWitnesses(cluster);
+    }
+
+    /** To be told of the plan's faults. */
+    public RestoreWitnesses witnesses() {
+        return witnesses;
     }
 
     /** Archives what ZooKeeper holds now. */
     public void backup() {
+        if (latest == null) {
+            cluster.world().afterEach(this::afterEvent);
+            cluster.zooKeeper().observe(new ProducerIdsOnce(cluster.zooKeeper().tree(), witnesses::isClockRight));
+        }
+        witnesses.onBackup();
         latest = cluster.zooKeeper().backup();
+    }
+
+    private void afterEvent() {
+        witnesses.afterEvent();
+        if (check != null) {
+            check.afterEvent();
+        }
     }
 
     /** Whether there is something to restore. */
@@ -40,7 +59,7 @@ public final class SimZooKeeperBackups {
     /** Restores the latest backup, and announces that as {@code zk mark-restored} does. */
     public void restoreAndAnnounce() {
         goBack();
-        cluster.checks().restored(new TreeSet<>(), cluster.world().epochFloor());
+        cluster.checks().restored(cluster.world().epochFloor());
         ZkTree tree = cluster.zooKeeper().tree();
         long session = tree.openSession();
         ZkResult<List<ZkStat>> written = tree.multi(
@@ -49,7 +68,8 @@ public final class SimZooKeeperBackups {
                         ClusterMark.NONE,
                         node(ZkPaths.CONTROLLER_EPOCH),
                         node(ZkPaths.CONTROLLER),
-                        node(RestoreNodes.RESTORED)));
+                        node(RestoreNodes.RESTORED),
+                        cluster.settings().replica().rules()));
         tree.endSession(session);
         if (!written.isOk()) {
             throw new IllegalStateException("the restore was not announced: " + written);
@@ -59,22 +79,18 @@ public final class SimZooKeeperBackups {
     /** Restores the latest backup, and tells nobody. */
     public void restore() {
         goBack();
-        SortedSet<Integer> unaware = new TreeSet<>();
-        for (SimHost host : cluster.hosts().values()) {
-            String path = RestoreNodes.mark(host.id());
-            ClusterMark onDisk = new ClusterMarkFiles(host.disk(), List.of(host.logDirectory())).read();
-            if (onDisk.count()
-                    <= RestoreNodes.decode(path, node(path)).orThrow().count()) {
-                unaware.add(host.id());
-            }
-        }
-        cluster.checks().restored(unaware, cluster.world().epochFloor());
+        cluster.checks().restored(cluster.world().epochFloor());
+        cluster.checks().unannounced(witnesses.disks().keySet());
     }
 
     private void goBack() {
         cluster.world().note("restore ZooKeeper from its backup");
         cluster.world().clock().shiftWall(RESTORE_TAKES);
+        PartitionState last = cluster.checks().recorded(SimCluster.PARTITION);
+        int forgotten = last != null && (check == null || check.isRemembered()) ? last.controllerEpoch() : 0;
         Objects.requireNonNull(latest).run();
+        witnesses.onRestore();
+        check = new RestoreCheck(cluster, witnesses, forgotten);
     }
 
     private @Nullable ZkNode node(String path) {

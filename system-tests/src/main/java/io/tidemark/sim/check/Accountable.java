@@ -20,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
  * a disaster can leave nobody.
  *
  * <p>After a restore of ZooKeeper the same machines answer as before, whatever is recorded, until the election among all brokers.
- * A restore excuses a batch in two cases, which docs/recovery.md states: {@link #ledUnaware} and {@link #electedAfterRestore}.
+ * With intact disks a restore excuses a batch in one case, which docs/recovery.md states: {@link #ledUnaware}.
  */
 final class Accountable {
     private static final int MOST_BROKERS = 63;
@@ -60,6 +61,12 @@ final class Accountable {
     private int excusedBatches;
     private boolean recordIsStale;
     private int unawareEpoch = -1;
+
+    /** The first epoch in which a broker has led unaware since the last election among all brokers. */
+    private int firstUnawareEpoch = Integer.MAX_VALUE;
+
+    private boolean hasCommittedUnaware;
+    private int reinstated;
     private int uncleanEpoch = -1;
     private Excuses excuses = new Excuses();
     private final List<Truncation> truncations = new ArrayList<>();
@@ -77,15 +84,23 @@ final class Accountable {
     private static final class Entry {
         private final BatchMark batch;
         private final int committedInEpoch;
+        private final int committedBy;
         private final boolean isCopied;
         private long members;
         private long withoutCopy;
         private boolean excused;
         private boolean isGivenUp;
 
+        /** Who answered for it when an unaware leader excused it. */
+        private long heldMeanwhile;
+
+        /** It is owed again, but readers have seen the partition without it. */
+        private boolean wasWithheld;
+
         private Entry(BatchMark batch, PartitionState confirmed, long members) {
             this.batch = batch;
             this.committedInEpoch = confirmed.leaderEpoch();
+            this.committedBy = confirmed.leader();
             this.isCopied = confirmed.mirror().isMirror()
                     || batch.epoch() < confirmed.mirror().firstOwnEpoch();
             this.members = members;
@@ -217,12 +232,15 @@ final class Accountable {
         return unawareEpoch;
     }
 
-    /** A broker that cannot know of the restore leads under that stale state: what a member of the state lacks may be lost. */
+    /** A broker that cannot know of the restore leads under that stale state: what a member of the state lacks is lost if it takes a write. */
     void ledUnaware(PartitionState state, BiPredicate<Integer, BatchMark> holds) {
         List<Member> members =
                 Stream.concat(state.isr().stream(), state.eligible().stream()).toList();
         for (Entry entry : current.values()) {
             boolean isHeld = members.stream().allMatch(member -> holds.test(member.brokerId(), entry.batch));
+            if (!isHeld && !entry.excused && !entry.isCopied) {
+                entry.heldMeanwhile = entry.members & ~entry.withoutCopy;
+            }
             entry.members = isHeld ? ids(members) : 0;
             if (!isHeld) {
                 unawareEpoch = state.leaderEpoch();
@@ -231,31 +249,71 @@ final class Accountable {
             settle(entry, Excuse.UNDETECTED_RESTORE);
         }
         recordIsStale = false;
+        firstUnawareEpoch = Math.min(firstUnawareEpoch, state.leaderEpoch());
         states.clear();
         states.add(state);
     }
 
     /**
-     * The first leader after a fence is recorded. A batch is excused if the leader that committed it had not written it, left no
-     * batch of its own on any disk, and a leader in between did: no log end shows that it was committed.
+     * The first leader after a fence is recorded. If no unaware leader has taken a write, what was excused for it is owed again.
      *
      * @param latestEpoch of any batch on any disk
      */
-    void electedAfterRestore(PartitionState state, int latestEpoch) {
+    void electedAfterRestore(
+            PartitionState state, int latestEpoch, BiPredicate<Integer, BatchMark> holds, IntPredicate wasWiped) {
         long replicas = 0;
         for (int id : state.replicas()) {
             replicas |= bit(id);
         }
+        boolean tookWrite = hasCommittedUnaware || latestEpoch >= firstUnawareEpoch;
         for (Entry entry : current.values()) {
-            // A mirror's leader writes no batch of its own, and the longest log of the source's last epoch has all.
-            boolean isHidden =
-                    !entry.isCopied && entry.batch.epoch() < latestEpoch && latestEpoch < entry.committedInEpoch;
-            entry.members = isHidden ? 0 : (entry.members & replicas) | ids(state.isr());
+            if (!tookWrite && isHeldBy(entry.heldMeanwhile, entry.batch, holds)) {
+                entry.excused = false;
+                entry.wasWithheld = true;
+                reinstated++;
+            }
+            entry.heldMeanwhile = 0;
+            Optional<Excuse> lost = holds.test(state.leader(), entry.batch)
+                    ? Optional.empty()
+                    : whyCommitIsUnproven(entry, latestEpoch, wasWiped);
+            entry.members = lost.isPresent() ? 0 : (entry.members & replicas) | ids(state.isr());
             entry.withoutCopy &= ~ids(state.isr());
-            settle(entry, isHidden ? Excuse.HIDDEN_COMMIT : Excuse.LOST_COPIES);
+            settle(entry, lost.orElse(Excuse.LOST_COPIES));
         }
+        firstUnawareEpoch = Integer.MAX_VALUE;
+        hasCommittedUnaware = false;
         recordIsStale = false;
         recorded(state);
+    }
+
+    private static boolean isHeldBy(long brokers, BatchMark batch, BiPredicate<Integer, BatchMark> holds) {
+        return brokers != 0
+                && IntStream.rangeClosed(0, MOST_BROKERS)
+                        .anyMatch(id -> (brokers & bit(id)) != 0 && holds.test(id, batch));
+    }
+
+    /**
+     * If a batch's leader left no batch of its own and a leader in between did, only its record shows the commit. That record goes with
+     * its disk, and does not count against batches that were committed too before their loss was excused.
+     */
+    private Optional<Excuse> whyCommitIsUnproven(Entry entry, int latestEpoch, IntPredicate wasWiped) {
+        if (entry.isCopied || latestEpoch <= entry.batch.epoch() || latestEpoch >= entry.committedInEpoch) {
+            return Optional.empty();
+        }
+        if (uncleanEpoch >= 0) {
+            return Optional.of(Excuse.UNCLEAN_ELECTION);
+        }
+        if (wasWiped.test(entry.committedBy)) {
+            return Optional.of(Excuse.LOST_COPIES);
+        }
+        return inOrder.stream().anyMatch(other -> other.excused && other.batch.epoch() >= entry.batch.epoch())
+                ? Optional.of(unawareEpoch >= 0 ? Excuse.UNDETECTED_RESTORE : Excuse.LOST_COPIES)
+                : Optional.empty();
+    }
+
+    /** How many excused batches have become owed again. */
+    int reinstated() {
+        return reinstated;
     }
 
     /** An unclean election is recorded: what its winner lacks is excused, and the winner alone answers for the rest. */
@@ -351,7 +409,7 @@ final class Accountable {
         if (excusedBatches > 0 || wasTruncated() || !overruled.isEmpty()) {
             for (int index = 0; index < size(); index++) {
                 List<RecordMark> owed =
-                        isExcused(index) ? List.of() : stillOwed(index).records();
+                        isExcused(index) || inOrder.get(index).wasWithheld ? List.of() : stillOwed(index).records();
                 batch(index).records().stream()
                         .filter(record -> !owed.contains(record))
                         .forEach(gone::add);
@@ -409,7 +467,7 @@ final class Accountable {
     /** Whether disasters have excused the record with that value, or a truncation has given it up. */
     boolean isExcused(long offset, String value) {
         return inOrder.stream()
-                .filter(entry -> entry.excused || entry.isGivenUp)
+                .filter(entry -> entry.excused || entry.isGivenUp || entry.wasWithheld)
                 .anyMatch(entry -> entry.batch.holds(offset, value));
     }
 
@@ -430,6 +488,7 @@ final class Accountable {
         }
         current.put(batch.baseOffset(), entry);
         inOrder.add(entry);
+        hasCommittedUnaware |= firstUnawareEpoch != Integer.MAX_VALUE;
         for (RecordMark record : batch.records()) {
             String key = record.key();
             if (forgetsDeletions && key != null && record.value() == null) {

@@ -4,8 +4,11 @@ import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** A leader epoch has one leader, and that is one process: a later one never leads in it (I9, I10). */
 final class OneLeader implements Invariant {
@@ -14,9 +17,20 @@ final class OneLeader implements Invariant {
     /** That a partition which is or was a mirror has been led in. */
     private int highestMirrorEpoch = -1;
 
-    private boolean mayRepeatEpochs;
+    /** The clock's floor at the last restore that found a mirror's epochs above it. */
+    private long uncoveredFrom = Long.MAX_VALUE;
 
-    private record Leader(int brokerId, long processNonce) {}
+    private int restores;
+    private final IntPredicate isCeilingUnknown;
+    private final Excuses excuses;
+
+    private record Leader(int brokerId, long processNonce, int restores) {}
+
+    /** @param isCeilingUnknown whether that broker has lost its disk, or was not asked because the restore is still undetected */
+    OneLeader(IntPredicate isCeilingUnknown, Excuses excuses) {
+        this.isCeilingUnknown = isCeilingUnknown;
+        this.excuses = excuses;
+    }
 
     @Override
     public String name() {
@@ -33,20 +47,24 @@ final class OneLeader implements Invariant {
         }
     }
 
-    /**
-     * ZooKeeper was restored. If a source has driven a mirror's epoch above the clock's floor, the epochs from there on that no broker had
-     * stored may be used again (docs/recovery.md).
-     */
+    /** ZooKeeper was restored. Epochs that a mirror's source has driven above the clock's floor are covered by the ceilings alone. */
     void restored(long clockFloor) {
+        restores++;
         if (highestMirrorEpoch >= clockFloor) {
-            mayRepeatEpochs = true;
-            byEpoch.values().forEach(leaders -> leaders.keySet().removeIf(epoch -> epoch >= clockFloor));
+            uncoveredFrom = clockFloor;
         }
     }
 
-    /** Whether a restore has found such a mirror. */
+    /** Whether any epoch is covered neither by the clock nor by its leader's ceiling. */
     boolean mayRepeatEpochs() {
-        return mayRepeatEpochs;
+        return uncoveredFrom != Long.MAX_VALUE
+                && byEpoch.values().stream()
+                        .flatMap(leaders -> leaders.entrySet().stream())
+                        .anyMatch(led -> mayRepeat(led.getKey(), led.getValue()));
+    }
+
+    private boolean mayRepeat(int epoch, Leader first) {
+        return epoch >= uncoveredFrom && first.restores() < restores && isCeilingUnknown.test(first.brokerId());
     }
 
     private void check(ReplicaMirror mirror, int epoch) {
@@ -54,10 +72,12 @@ final class OneLeader implements Invariant {
         if (state != null && state.mirror().mode() != MirrorState.Mode.NONE) {
             highestMirrorEpoch = Math.max(highestMirrorEpoch, epoch);
         }
-        Leader now = new Leader(mirror.brokerId(), mirror.processNonce());
+        Leader now = new Leader(mirror.brokerId(), mirror.processNonce(), restores);
         Leader first = byEpoch.computeIfAbsent(mirror.partition(), unseen -> new TreeMap<>())
-                .putIfAbsent(epoch, now);
-        if (first == null || first.equals(now)) {
+                .put(epoch, now);
+        if (first == null
+                || (first.brokerId() == now.brokerId() && first.processNonce() == now.processNonce())
+                || excuses.useIf(Excuse.REPEATED_EPOCHS, mayRepeat(epoch, first))) {
             return;
         }
         String what = first.brokerId() == now.brokerId()

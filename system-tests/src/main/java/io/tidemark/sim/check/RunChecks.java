@@ -38,11 +38,16 @@ public final class RunChecks {
     private final SortedMap<TopicPartition, Accountable> accountable = new TreeMap<>();
     private final SortedMap<TopicPartition, SortedMap<Long, String>> acked = new TreeMap<>();
     private final Look.History history;
-    private final OneLeader oneLeader = new OneLeader();
+    private final OneLeader oneLeader = new OneLeader(this::isCeilingUnknown, excuses);
     private final List<Invariant> invariants;
-    private final SortedSet<Integer> unaware = new TreeSet<>();
+    private final SortedSet<Integer> witnesses = new TreeSet<>();
+    private final SortedSet<Integer> wiped = new TreeSet<>();
     private List<Acknowledged> acknowledged = new ArrayList<>();
     private boolean wasRestored;
+
+    /** From a restore that the operator has not announced until the first election among all brokers. */
+    private boolean isUndetected;
+
     private boolean forgetsDeletions;
     private BiPredicate<TopicPartition, RecordMark> isCompactedElsewhere = (partition, record) -> false;
 
@@ -145,25 +150,32 @@ public final class RunChecks {
     public void wiped(int brokerId) {
         disasters.struck(brokerId);
         mirrors.diskGone(brokerId);
-        if (wasRestored) {
-            unaware.add(brokerId);
-        }
+        witnesses.remove(brokerId);
+        wiped.add(brokerId);
         accountable.values().forEach(each -> each.destroyed(brokerId, batch -> true));
     }
 
     /**
      * ZooKeeper went back to a backup.
      *
-     * @param cannotTell brokers whose disks show nothing that the backup lacks; none if the restore is announced
      * @param clockFloor the epoch that the clock stands for now
      */
-    public void restored(SortedSet<Integer> cannotTell, long clockFloor) {
+    public void restored(long clockFloor) {
         oneLeader.restored(clockFloor);
-        excuses.useIf(Excuse.REPEATED_EPOCHS, oneLeader.mayRepeatEpochs());
         wasRestored = true;
-        unaware.clear();
-        unaware.addAll(cannotTell);
+        isUndetected = false;
         accountable.values().forEach(Accountable::recordWentStale);
+    }
+
+    /** The operator does not announce that restore; these brokers must detect it. */
+    public void unannounced(Collection<Integer> canTell) {
+        isUndetected = true;
+        witnesses.clear();
+        witnesses.addAll(canTell);
+    }
+
+    private boolean isCeilingUnknown(int brokerId) {
+        return isUndetected || wiped.contains(brokerId);
     }
 
     /** Whether a restore may have taken the leader epochs of a mirror back. */
@@ -389,7 +401,8 @@ public final class RunChecks {
                     .mapToInt(BatchMark::epoch)
                     .max()
                     .orElse(-1);
-            each.electedAfterRestore(step.after(), latestEpoch);
+            each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), wiped::contains);
+            isUndetected &= isAdoption;
         } else if (states.isUnclean(step)) {
             ReplicaMirror winner = mirrors.of(step.partition(), step.after().leader());
             each.electedUncleanly(step.after(), batch -> winner != null && !lacks(winner, batch));
@@ -405,12 +418,17 @@ public final class RunChecks {
                 && each.isRecordStale()
                 && state != null
                 && leader.leads()
-                && unaware.contains(leader.brokerId())) {
-            each.ledUnaware(state, (id, batch) -> {
-                ReplicaMirror mirror = mirrors.of(leader.partition(), id);
-                return mirror != null && mirror.holds(batch);
-            });
+                && isUndetected
+                && !witnesses.contains(leader.brokerId())) {
+            each.ledUnaware(state, holdsIn(leader.partition()));
         }
+    }
+
+    private BiPredicate<Integer, BatchMark> holdsIn(TopicPartition partition) {
+        return (id, batch) -> {
+            ReplicaMirror mirror = mirrors.of(partition, id);
+            return mirror != null && mirror.holds(batch);
+        };
     }
 
     /** A damaged copy that has left both sets is counted on for nothing, not even for what lies in front of the damage. */

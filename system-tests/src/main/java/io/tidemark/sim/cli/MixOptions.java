@@ -35,7 +35,7 @@ final class MixOptions {
             paramLabel = "FAMILY",
             split = ",",
             description =
-                    "fault families: network, process, disk, zookeeper, clock, operator, reassignment, store, source, damage, all or none; default: all")
+                    "fault families: network, process, disk, zookeeper, restore, clock, operator, reassignment, store, source, damage, all or none; default: all")
     private List<String> families =
             Mix.ORDINARY.families().stream().map(FaultFamily::text).toList();
 

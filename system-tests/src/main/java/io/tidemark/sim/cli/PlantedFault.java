@@ -4,6 +4,7 @@ import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.RestoreSequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -48,6 +49,10 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
             // A run without transactions cannot show it: it has neither READ_COMMITTED nor a model of Kafka's consumer.
             words += " --transactions-one-in 1";
             mix = mix.withTransactionsOneIn(1);
+        }
+        if (rule.rule().equals("I23")) {
+            words += " --faults restore";
+            mix = RestoreSequence.MIX.with(rules);
         }
         if (rule.rule().startsWith("R")) {
             words += " --tiered-one-in 1";

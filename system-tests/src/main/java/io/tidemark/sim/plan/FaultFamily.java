@@ -8,6 +8,8 @@ public enum FaultFamily {
     PROCESS,
     DISK,
     ZOOKEEPER,
+    /** ZooKeeper goes back to a backup. With no other family, each plan is a {@link RestoreSequence}. */
+    RESTORE,
     CLOCK,
     /** What operators ask for while all that goes on: no fault, but it moves leaders and minimums. */
     OPERATOR,

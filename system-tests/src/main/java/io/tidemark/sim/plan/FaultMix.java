@@ -91,6 +91,9 @@ public final class FaultMix {
 
     /** The plan that follows from the seed and the mix. */
     public static SimPlan draw(long seed, Mix mix) {
+        if (mix.families().equals(RestoreSequence.MIX.families())) {
+            return RestoreSequence.draw(seed, mix.rules());
+        }
         SeededRandomness chance = new SeededRandomness(seed).fork("plan");
         ClusterShape shape = shape(chance.fork("shape"), mix);
         Draw draw = new Draw(chance.fork("faults"), shape);

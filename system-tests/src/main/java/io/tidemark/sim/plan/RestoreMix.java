@@ -17,9 +17,9 @@ final class RestoreMix {
 
     private RestoreMix() {}
 
-    /** One plan in eight, if the mix has faults of ZooKeeper; at times the same backup is restored twice. */
+    /** One plan in eight, if the mix has restores; at times the same backup is restored twice. */
     static SimPlan over(SimPlan plan, Mix mix, SeededRandomness chance) {
-        if (!mix.families().contains(FaultFamily.ZOOKEEPER) || mix.steps() == 0 || !chance.oneIn(PLANS_ONE_IN)) {
+        if (!mix.families().contains(FaultFamily.RESTORE) || mix.steps() == 0 || !chance.oneIn(PLANS_ONE_IN)) {
             return plan;
         }
         List<TimedFault> all = new ArrayList<>(plan.faults());

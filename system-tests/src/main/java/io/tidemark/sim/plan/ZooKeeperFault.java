@@ -111,6 +111,11 @@ public sealed interface ZooKeeperFault extends SimFault {
         }
 
         @Override
+        public FaultFamily family() {
+            return FaultFamily.RESTORE;
+        }
+
+        @Override
         public String text() {
             return "zk-restore " + way.word() + " down " + lastsMs + "ms";
         }

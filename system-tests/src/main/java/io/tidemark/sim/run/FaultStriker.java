@@ -110,6 +110,7 @@ final class FaultStriker {
     private void strike(SimFault fault) {
         world.note(() -> "fault: " + fault.text());
         serving.before(fault);
+        backups.witnesses().before(fault);
         if (fault instanceof NetworkFault network) {
             onNetwork(network);
         } else if (fault instanceof ProcessFault process) {
@@ -306,6 +307,7 @@ final class FaultStriker {
             once(expire.who(), cluster::expireSession);
         } else {
             others++;
+            cluster.brokerIds().forEach(backups.witnesses()::strikes);
             onEnsemble(fault);
         }
     }
@@ -390,6 +392,7 @@ final class FaultStriker {
     private void running(Target target, IntConsumer strike) {
         OptionalInt broker = roles.broker(target);
         if (broker.isPresent() && cluster.isRunning(broker.getAsInt())) {
+            backups.witnesses().strikes(broker.getAsInt());
             strike.accept(broker.getAsInt());
         }
     }

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
+import io.tidemark.sim.excuse.Excuses;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OneLeaderTest {
     private final CheckRig rig = new CheckRig();
     private final PartitionState state = CheckRig.state(1, 0, 0, 1, 2, 3);
-    private final OneLeader invariant = new OneLeader();
+    private final List<Integer> wiped = new ArrayList<>();
+    private final OneLeader invariant = new OneLeader(wiped::contains, new Excuses());
 
     @BeforeEach
     void oneLeads() {
@@ -45,15 +49,16 @@ final class OneLeaderTest {
                 .hasMessage("I9: brokers 1 and 2 both lead t-0 in epoch 0");
     }
 
-    // Fails if: a restore excuses an epoch that the clock covers, or one that no mirror has driven above it
+    // Fails if: a restore excuses an epoch that the clock or its leader's disk covers, or one that no mirror has driven above it
     @ParameterizedTest
-    @CsvSource({"true, 50, true", "true, 51, false", "false, 50, false"})
-    void shouldExcuseAfterARestoreOnlyAMirrorsEpochAboveTheClock(boolean isMirror, long floor, boolean isExcused) {
+    @CsvSource({"true, 50, 1, true", "true, 50, 2, false", "true, 51, 1, false", "false, 50, 1, false"})
+    void shouldExcuseAfterARestoreOnlyAMirrorsEpochAboveTheClock(boolean isMirror, long floor, int lostDisk, boolean isExcused) {
         PartitionState high = CheckRig.state(1, 50, 50, 1, 2, 3)
                 .withMirror(isMirror ? MirrorState.copying("old", new UUID(1, 1), 0) : MirrorState.NONE);
         rig.replica(1).shows(high, Role.LEADER, 1);
         rig.check(invariant);
 
+        wiped.add(lostDisk);
         invariant.restored(floor);
         rig.replica(2).shows(high, Role.LEADER, 1);
 

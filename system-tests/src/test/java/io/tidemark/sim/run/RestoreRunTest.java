@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.Trace;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.PlanText;
+import io.tidemark.sim.plan.RestoreSequence;
 import io.tidemark.sim.plan.SimPlan;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs in which ZooKeeper is restored. The plans name their seeds. */
@@ -68,6 +74,39 @@ final class RestoreRunTest {
         assertThat(run(STALE_BACKUP + "at 3s zk-restore announced down 100ms", waived, Trace.OFF)
                         .violated())
                 .isPresent();
+    }
+
+    // I23: the table of mechanisms in docs/recovery.md
+    @ParameterizedTest
+    @CsvSource({
+        "STALE_LEADER_WRITES, MARK_IS_STORED, RestoreNoticed",
+        "STALE_LEADER_WRITES, COLD_START_RAISES_EPOCHS, OneLeader",
+        "STALE_LEADER_IDLES, INHERITED_COMMIT_YIELDS, InSyncHolds",
+        "ONLY_LOGS_KNOW, COLD_START_ASKS_LOGS, RestoreNoticed",
+        "DISKS_LOST, RESTORED_EPOCHS_FOLLOW_CLOCK, OneLeader",
+        "AHEAD_OF_CLOCK, ROLE_BELOW_CEILING, OneLeader",
+        "IDS_IN_NO_MARK, PRODUCER_IDS_FOLLOW_CLOCK, ProducerIdsOnce",
+        "CONTROLLERS_IN_NO_MARK, RESTORE_LEAVES_GAP, RestoreNoticed",
+        "TWICE, ANNOUNCED_EPOCH_IS_STORED, RestoreNoticed",
+        "ADOPTION, ADOPTION_LEAVES_GAP, OneLeader",
+        "INHERITED_COMMIT, INHERITED_COMMIT_IS_RECORDED, InSyncHolds"
+    })
+    void shouldNeedEachMechanism(RestoreSequence sequence, SafetyRule rule, String invariant) {
+        long seed = LongStream.rangeClosed(1, 30)
+                .filter(each -> new SimRun(sequence.plan(each, SafetyRules.without(rule)), Trace.OFF)
+                        .run()
+                        .violated()
+                        .equals(Optional.of(invariant)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no seed up to 30 finds the fault"));
+
+        RunResult kept = new SimRun(sequence.plan(seed, SafetyRules.ALL), Trace.OFF).run();
+
+        assertThat(kept).as("seed %d", seed).isInstanceOf(RunResult.Clean.class);
+        assertThat(kept.counts().judged().excuses().keySet())
+                .as("seed %d", seed)
+                .containsExactlyElementsOf(
+                        sequence.name().startsWith("STALE_LEADER") ? List.of(Excuse.UNDETECTED_RESTORE) : List.of());
     }
 
     private static RunResult run(String text, SafetyRules rules, Trace trace) {
