@@ -285,6 +285,15 @@ public enum SafetyRule {
     /** Offsets in a transaction take effect with its commit. Without it the input of an aborted transaction is never processed. */
     OFFSETS_PENDING_UNTIL_MARKER("T7", "offsets of an open transaction take effect"),
 
+    /** The transaction topic commits only what is on disk. Without it a power loss takes a decision, or lets a fenced producer back in. */
+    TXN_STATE_IS_FLUSHED("T8", "transaction's state committed before its fsync"),
+
+    /** So does a partition with a transaction's records and markers. Without it a decision outlives them. */
+    TXN_RECORDS_ARE_FLUSHED("T8", "transaction's records committed before their fsync"),
+
+    /** So does the offsets topic with a transaction's offsets. Without it the output stays, and the input is processed again. */
+    TXN_OFFSETS_ARE_FLUSHED("T8", "transaction's offsets committed before their fsync"),
+
     /** A follower serves consumers below its high watermark. Without it they get records that a failover removes. */
     FOLLOWER_SERVES_COMMITTED("F1", "follower serves up to its log end"),
 

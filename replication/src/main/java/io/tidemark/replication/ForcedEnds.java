@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Connects flushes to replication in sync mode: a flush advances a leader's high watermark, and a follower waits for
+ * Connects flushes to replication: a flush advances a leader's high watermark, and a follower waits for
  * its flush before the next fetch. Stateless; called on flusher threads and fetcher loops, with no lock held.
  */
 final class ForcedEnds implements FollowerFlush {
     private final LogFlushers flushers;
     private final PartitionTable partitions;
     private final Signals signals;
+    private final boolean forcesAll;
 
-    ForcedEnds(LogFlushers flushers, PartitionTable partitions, Signals signals) {
+    /** @param forcesAll whether every batch waits for a flush, and not only those of transactions */
+    ForcedEnds(LogFlushers flushers, PartitionTable partitions, Signals signals, boolean forcesAll) {
+        this.forcesAll = forcesAll;
         this.flushers = flushers;
         this.partitions = partitions;
         this.signals = signals;
@@ -31,7 +34,12 @@ final class ForcedEnds implements FollowerFlush {
 
     @Override
     public void flush(List<Partition> appended, Runnable done) {
-        flushers.force(appended.stream().map(Partition::log).toList(), done);
+        flushers.force(forcesAll ? appended.stream().map(Partition::log).toList() : List.of(), done);
+    }
+
+    @Override
+    public void flushTransactions(Partition partition, Runnable done) {
+        flushers.force(List.of(partition.log()), done);
     }
 
     private void onForced(Log log) {

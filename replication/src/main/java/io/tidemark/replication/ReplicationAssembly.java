@@ -101,7 +101,7 @@ public final class ReplicationAssembly {
     /**
      * What the replicas live on.
      *
-     * @param flushers of the logs' directories; in sync mode they move the high watermarks
+     * @param flushers of the logs' directories; they move the high watermarks that wait for an fsync
      * @param configs a log's settings from its topic's overrides
      * @param topics the present settings of a partition's topic
      */
@@ -159,7 +159,7 @@ public final class ReplicationAssembly {
                 local, data.topics(), waitingDeletions, live, world.loops().open("delete-records"));
         fetches = new FetchHandler(local, waits, world.clock(), world.randomness(), io, settings.fetch());
         boolean isForced = settings.replica().countsForcedEnds();
-        FollowerFlush flush = isForced ? new ForcedEnds(data.flushers(), table, signals).listen() : FollowerFlush.NONE;
+        FollowerFlush flush = new ForcedEnds(data.flushers(), table, signals, isForced).listen();
         fetchers = new FetcherPool(
                 settings.fetcher(),
                 environment(self, world, flush, readers(world, settings, signals)),

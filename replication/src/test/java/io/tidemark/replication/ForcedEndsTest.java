@@ -50,7 +50,7 @@ final class ForcedEndsTest {
     private final LogFlushers flushers = LogFlushers.onLoops(List.of(DIRECTORY), loops, failures::add);
     private final LogDirectories logs = load();
     private final PartitionTable table = new PartitionTable();
-    private final ForcedEnds forcedEnds = new ForcedEnds(flushers, table, new Told());
+    private final ForcedEnds forcedEnds = new ForcedEnds(flushers, table, new Told(), true);
 
     private LogDirectories load() {
         SimDisk disk = new SimDisk();

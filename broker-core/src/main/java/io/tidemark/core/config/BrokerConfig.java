@@ -309,6 +309,11 @@ public final class BrokerConfig {
         return config.value(BrokerKeys.LOG_CLEANER_COMPARE_INTERVAL);
     }
 
+    /** {@code transaction.flush.mode}. */
+    public FlushMode transactionFlushMode() {
+        return config.value(TransactionKeys.FLUSH_MODE);
+    }
+
     public MaintenanceConfig maintenance() {
         return new MaintenanceConfig(
                 config.value(BrokerKeys.LOG_RETENTION_CHECK_INTERVAL),

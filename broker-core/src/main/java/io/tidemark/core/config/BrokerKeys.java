@@ -299,6 +299,7 @@ final class BrokerKeys {
                     TransactionKeys.MAX_TIMEOUT,
                     TransactionKeys.ID_EXPIRATION,
                     TransactionKeys.MEMORY_BYTES,
+                    TransactionKeys.FLUSH_MODE,
                     AuditKeys.ENABLE,
                     AuditKeys.DIRECTORY,
                     AuditKeys.FILE_BYTES,

@@ -33,6 +33,11 @@ final class TransactionKeys {
             .doc(
                     "The heap that the transactional ids and their transactions on this broker may take; 0 means 1/16 of the heap.");
 
+    static final ConfigKey<FlushMode> FLUSH_MODE = ConfigKey.oneOf("transaction.flush.mode", FlushMode.class)
+            .withDefault("sync")
+            .doc(
+                    "With sync, a transaction's records, offsets, state and markers count only once they are fsynced, so that it survives a power loss of all brokers. With async they follow log.flush.mode.");
+
     private TransactionKeys() {}
 
     static TransactionsConfig read(Config config) {

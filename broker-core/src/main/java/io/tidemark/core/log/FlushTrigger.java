@@ -7,6 +7,7 @@ import io.tidemark.record.RecordBatches;
 import io.tidemark.runtime.Cancellable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * setting                      | the log asks
  * -----------------------------+------------------------------------------------------------------------
  * log.flush.mode=sync          | after every append; what is appended until the force begins is one request
+ * transaction.flush.mode=sync  | after each batch of a transaction, in the same way
  * flush.messages = n           | when n records were appended since the last force began
  * flush.ms = t                 | t after the first append since the last force began
  * none of them                 | never: the operating system writes back when it likes
@@ -34,6 +36,14 @@ final class FlushTrigger {
     private long unforcedRecords;
     private boolean asked;
     private @Nullable Alarm armed;
+
+    private volatile Predicate<RecordBatch> needsFlush = batch -> false;
+
+    /** The offset behind the last batch that needs a flush. */
+    private volatile long neededBelow;
+
+    /** Whether such a batch was written since the last force began. */
+    private boolean isNeeded;
 
     /** A timer that may be called off while it is being set. */
     private static final class Alarm {
@@ -66,6 +76,28 @@ final class FlushTrigger {
         this.ask = ask;
     }
 
+    /** See {@link LogTransactions#flushAfter}. Needs no lock. */
+    void flushAfter(Predicate<RecordBatch> test) {
+        needsFlush = test;
+    }
+
+    /** Needs no lock. */
+    long neededBelow() {
+        return neededBelow;
+    }
+
+    /** To be called before the new end is published, or a leader could commit the batch without its flush. */
+    void onWriting(RecordBatch batch) {
+        if (needsFlush.test(batch)) {
+            neededBelow = batch.nextOffset();
+            isNeeded = true;
+        }
+    }
+
+    void onTruncated(long endOffset) {
+        neededBelow = Math.min(neededBelow, endOffset);
+    }
+
     /** Those batches were appended. */
     void onAppended(ByteBuffer batches) {
         FlushConfig flush = state.config().flush();
@@ -89,6 +121,7 @@ final class FlushTrigger {
     /** A force begins that covers everything appended so far, or the log is closed. */
     void onForcing() {
         unforced = false;
+        isNeeded = false;
         unforcedRecords = 0;
         asked = false;
         disarm();
@@ -98,7 +131,7 @@ final class FlushTrigger {
         if (asked) {
             return;
         }
-        if (flush.mode() == FlushMode.SYNC || unforcedRecords >= flush.messages()) {
+        if (isNeeded || flush.mode() == FlushMode.SYNC || unforcedRecords >= flush.messages()) {
             asked = true;
             state.afterUnlock(ask);
         } else {

@@ -34,10 +34,12 @@ final class LogAppender {
     private final LogRoller roller;
     private final SegmentAges ages;
     private final RollBrake brake;
+    private final FlushTrigger flushes;
     private final TransactionCheck transactions;
     private final SafetyRules rules;
 
-    LogAppender(LogState state, LogRoller roller, SegmentAges ages, SafetyRules rules) {
+    LogAppender(LogState state, LogRoller roller, SegmentAges ages, FlushTrigger flushes, SafetyRules rules) {
+        this.flushes = flushes;
         this.state = state;
         this.roller = roller;
         this.ages = ages;
@@ -228,6 +230,7 @@ final class LogAppender {
             }
             firstTimestampMs = firstTimestampMs < 0 ? batch.ageTimestampMs() : firstTimestampMs;
             brake.onBatch();
+            flushes.onWriting(batch);
             recent = recent.with(batch, segments.active().sizeBytes() + at - runStart);
             epochs = epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             nextOffset = batch.nextOffset();

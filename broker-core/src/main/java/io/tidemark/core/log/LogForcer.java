@@ -121,6 +121,7 @@ final class LogForcer {
 
     /** Records a truncation to {@code end} and schedules its flush. Call under the log's lock. */
     void onTruncated(LogEnd end) {
+        flushes.onTruncated(end.offset());
         if (forcedEnd.offset() >= end.offset()) {
             forcedEnd = end;
         }

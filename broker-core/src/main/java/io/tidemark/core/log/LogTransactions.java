@@ -4,9 +4,11 @@ import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ActiveProducer;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TxnMarker;
+import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The transactions in a {@link Log}. They are a function of its batches, so all replicas agree. Thread-safe; fails as the log does. */
 public interface LogTransactions {
@@ -71,6 +73,14 @@ public interface LogTransactions {
      * marker, so the result of {@link #aborted} matches batches only if this was the same before they were read and after the lookup.
      */
     Object segmentsVersion();
+
+    /** From now on the log asks for a flush after each batch that passes the test, which runs under its lock. */
+    default void flushAfter(Predicate<RecordBatch> needsFlush) {}
+
+    /** Whether such a batch is not on disk yet. Takes no lock; it covers every {@link Log#end()} that was read before the call. */
+    default boolean awaitsFlush() {
+        return false;
+    }
 
     /** How many transactions have no marker. */
     default int openCount() {

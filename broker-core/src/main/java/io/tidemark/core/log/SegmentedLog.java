@@ -86,8 +86,8 @@ final class SegmentedLog implements Log {
         this.scrub = new SegmentScrubber(state);
         LogRoller roller = new LogRoller(state, swap, deletion, snapshots, forcer);
         SegmentAges ages = new SegmentAges(context.randomness());
-        this.appender = new LogAppender(state, roller, ages, context.rules());
-        this.transactions = new SegmentedTransactions(this, state, appender, context.rules());
+        this.appender = new LogAppender(state, roller, ages, flushes, context.rules());
+        this.transactions = new SegmentedTransactions(this, state, appender, flushes, context.rules());
         this.head = new LogHead(
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
         this.deletions = new SegmentedDeletions(context, state, transactions, forgottenBelow);

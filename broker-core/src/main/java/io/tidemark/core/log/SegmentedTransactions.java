@@ -10,12 +10,14 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.record.MarkerBatch;
+import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,10 +29,12 @@ final class SegmentedTransactions implements LogTransactions {
     private final SegmentedLog log;
     private final LogState state;
     private final LogAppender appender;
+    private final FlushTrigger flushes;
     private final SafetyRules rules;
     private volatile long replicatedBound;
 
-    SegmentedTransactions(SegmentedLog log, LogState state, LogAppender appender, SafetyRules rules) {
+    SegmentedTransactions(SegmentedLog log, LogState state, LogAppender appender, FlushTrigger flushes, SafetyRules rules) {
+        this.flushes = flushes;
         this.log = log;
         this.state = state;
         this.appender = appender;
@@ -124,6 +128,16 @@ final class SegmentedTransactions implements LogTransactions {
     @Override
     public Object segmentsVersion() {
         return state.lastView().segments();
+    }
+
+    @Override
+    public void flushAfter(Predicate<RecordBatch> needsFlush) {
+        flushes.flushAfter(needsFlush);
+    }
+
+    @Override
+    public boolean awaitsFlush() {
+        return flushes.neededBelow() > log.forcedEnd().offset();
     }
 
     @Override

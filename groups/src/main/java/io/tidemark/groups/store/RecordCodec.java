@@ -36,6 +36,15 @@ public final class RecordCodec {
         return ByteBuffer.allocate(2).putShort(BARRIER_KEY).flip();
     }
 
+    /** Whether it is the key of a pending offset, or of a transaction's end. Does not move the buffer. */
+    public static boolean isOfTransaction(@Nullable ByteBuffer key) {
+        if (key == null || key.remaining() < Short.BYTES) {
+            return false;
+        }
+        short version = key.getShort(key.position());
+        return version == PENDING_OFFSET_KEY || version == ENDED_TRANSACTION_KEY;
+    }
+
     public static ByteBuffer encode(RecordKey key) {
         byte[] group = key.group().getBytes(StandardCharsets.UTF_8);
         byte[] name = key.name().getBytes(StandardCharsets.UTF_8);

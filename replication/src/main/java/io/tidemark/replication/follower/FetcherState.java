@@ -64,6 +64,9 @@ final class FetcherState {
     /** Roughly how many partitions both ends of a fetch handle in a millisecond. */
     static final int PARTITIONS_PER_MS = 10;
 
+    /** While fsyncs run, a request waits at the leader for this part of the time since one last began or ended. */
+    private static final int FLUSH_POLL_DIVISOR = 4;
+
     private final FetcherConfig config;
     private final Backoff backoff;
     private final TargetThrottle throttle;
@@ -91,6 +94,10 @@ final class FetcherState {
     /** Partitions that ask for no records, because their disk is nearly full. */
     private final TreeSet<TopicPartition> withoutRoom = new TreeSet<>();
 
+    /** Partitions left out until their log is flushed. They may be paused or held as well. */
+    private final TreeSet<TopicPartition> flushing = new TreeSet<>();
+
+    private long flushingChangedNs;
     private @Nullable Follower sessionOwner;
     private long sessionId;
     private int sessionEpoch;
@@ -159,6 +166,7 @@ final class FetcherState {
             endPause(entry);
         }
         held.remove(partition);
+        flushing.remove(partition);
         withoutRoom.remove(partition);
         dirty.add(partition);
     }
@@ -182,6 +190,31 @@ final class FetcherState {
             withoutRoom.remove(partition);
             dirty.add(partition);
         }
+    }
+
+    /** Leaves the partition out of requests until {@link #onFlushed}. */
+    void onFlushing(TopicPartition partition, long nowNs) {
+        if (entries.containsKey(partition)) {
+            flushing.add(partition);
+            dirty.add(partition);
+            flushingChangedNs = nowNs;
+        }
+    }
+
+    void onFlushed(TopicPartition partition, long nowNs) {
+        if (flushing.remove(partition)) {
+            dirty.add(partition);
+            flushingChangedNs = nowNs;
+        }
+    }
+
+    private boolean hasNothingToFetch() {
+        int others = entries.size() - paused.size() - held.size();
+        return others <= flushing.size()
+                && others
+                        == flushing.stream()
+                                .filter(each -> entryOf(each).pausedUntil == null && !held.contains(each))
+                                .count();
     }
 
     /** Ends all pauses and the fetcher's backoff, because the leader is known to be reachable again. */
@@ -213,7 +246,7 @@ final class FetcherState {
         if (blockedUntilNs != null) {
             return OptionalLong.of(blockedUntilNs);
         }
-        if (paused.size() + held.size() < entries.size()) {
+        if (!hasNothingToFetch() || (paused.isEmpty() && held.isEmpty())) {
             return OptionalLong.empty();
         }
         long pausedUntilNs = paused.isEmpty() ? Long.MAX_VALUE : nextReleaseNs();
@@ -236,7 +269,7 @@ final class FetcherState {
             release(paused.first());
         }
         holdBack(nowNs);
-        if (paused.size() + held.size() == entries.size()) {
+        if (hasNothingToFetch()) {
             return Optional.empty();
         }
         outstanding = true;
@@ -331,12 +364,17 @@ final class FetcherState {
         if (!paused.isEmpty()) {
             longestMs = Math.min(longestMs, TimeUnit.NANOSECONDS.toMillis(nextReleaseNs() - nowNs) + 1);
         }
+        if (!flushing.isEmpty()) {
+            // Only the next request can report the flush, and nothing ends the wait of this one from here.
+            long sinceMs = TimeUnit.NANOSECONDS.toMillis(nowNs - flushingChangedNs);
+            longestMs = Math.min(longestMs, sinceMs / FLUSH_POLL_DIVISOR + 1);
+        }
         return Math.toIntExact(longestMs);
     }
 
     private @Nullable FetchEntry wanted(TopicPartition partition) {
         Entry entry = entries.get(partition);
-        if (entry == null || entry.pausedUntil != null || held.contains(partition)) {
+        if (entry == null || entry.pausedUntil != null || held.contains(partition) || flushing.contains(partition)) {
             return null;
         }
         FollowerPosition at = entry.position;

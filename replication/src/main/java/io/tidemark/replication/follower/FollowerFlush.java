@@ -9,7 +9,7 @@ import java.util.List;
  */
 @FunctionalInterface
 public interface FollowerFlush {
-    /** Asynchronous mode: nothing. */
+    /** Nothing. */
     FollowerFlush NONE = (appended, done) -> done.run();
 
     /**
@@ -19,4 +19,9 @@ public interface FollowerFlush {
      * @param done called once, on any thread, also before this returns; never after a storage failure
      */
     void flush(List<Partition> appended, Runnable done);
+
+    /** The same, in any mode, for a log in which a batch of a transaction awaits its flush. */
+    default void flushTransactions(Partition partition, Runnable done) {
+        flush(List.of(partition), done);
+    }
 }

@@ -174,7 +174,12 @@ final class ReplicaFetcherThread implements AutoCloseable {
         }
         Optional<FollowerPosition> position = partition.followerPosition().filter(found -> found.leader() == leaderId);
         if (position.isPresent() && !position.get().equals(flushed)) {
-            environment.flush().flush(List.of(partition), () -> onLoop(() -> join(partition, position.get())));
+            Runnable again = () -> onLoop(() -> join(partition, position.get()));
+            if (awaitsFlush(partition)) {
+                environment.flush().flushTransactions(partition, again);
+            } else {
+                environment.flush().flush(List.of(partition), again);
+            }
             return;
         }
         joining.remove(name);
@@ -323,6 +328,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
             pump();
         } else {
             flushing = true;
+            changed.forEach(this::withholdIfUnflushed);
             environment.flush().flush(changed, () -> onLoop(this::onFlushed));
         }
         served.wakeConsumers();
@@ -347,6 +353,26 @@ final class ReplicaFetcherThread implements AutoCloseable {
             case NONE, FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH -> false;
             default -> true;
         };
+    }
+
+    /** A fetch would acknowledge the batches of a transaction (T8). The other partitions do not wait for that fsync. */
+    private void withholdIfUnflushed(Partition partition) {
+        if (awaitsFlush(partition)) {
+            state.onFlushing(partition.partition(), environment.clock().monotonicNs());
+            environment.flush().flushTransactions(partition, () -> onLoop(() -> resumeIfFlushed(partition)));
+        }
+    }
+
+    /** If the log has changed meanwhile, that change has asked for a flush of its own. */
+    private void resumeIfFlushed(Partition partition) {
+        if (partitions.get(partition.partition()) == partition && !awaitsFlush(partition)) {
+            state.onFlushed(partition.partition(), environment.clock().monotonicNs());
+            pump();
+        }
+    }
+
+    private static boolean awaitsFlush(Partition partition) {
+        return partition.log().transactions().awaitsFlush();
     }
 
     private void onFlushed() {

@@ -103,6 +103,7 @@ final class LocalReplicaState {
         this.missed = new MissedDeletions(log, settings.rules());
         this.comparison = new KeyComparison(log, settings.keyCompareInterval());
         this.checkpointedHighWatermark = highWatermark.offset();
+        log.transactions().flushAfter(settings.durable().of(log.partition()));
         // Before anything is committed, and so cleanable.
         log.deletions().awaitReplicas(settings.deletionWaitMax());
         log.committedBound(highWatermark.offset());
@@ -569,7 +570,9 @@ final class LocalReplicaState {
     }
 
     private LogEnd countedEnd() {
-        return settings.countsForcedEnds() ? log.forcedEnd() : log.end();
+        // Read first: an append does not take the replica's lock.
+        LogEnd end = log.end();
+        return settings.countsForcedEnds() || log.transactions().awaitsFlush() ? log.forcedEnd() : end;
     }
 
     /**

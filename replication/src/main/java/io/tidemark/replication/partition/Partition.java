@@ -431,7 +431,7 @@ public final class Partition {
         return locked(replica::followerPosition);
     }
 
-    /** Handles a completed flush. In sync mode this may advance the leader's high watermark. */
+    /** Handles a completed flush. This may advance the leader's high watermark. */
     public Advance onLocalForced() {
         return locked(replica::onLocalEnd);
     }

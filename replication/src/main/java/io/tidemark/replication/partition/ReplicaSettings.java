@@ -4,6 +4,7 @@ import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.internal.DurableBatches;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ import java.time.Duration;
  * @param deletionWaitMax how long a deletion waits for a replica beyond its time ({@code log.cleaner.replica.wait.max.ms})
  * @param keyCompareInterval between two comparisons of a compacted partition's replicas; zero for none ({@code
  *     log.cleaner.compare.interval.ms})
+ * @param durable follows from {@code transaction.flush.mode}. Not part of the API
  */
 public record ReplicaSettings(
         Duration replicaLagTimeMax,
@@ -24,7 +26,8 @@ public record ReplicaSettings(
         FlushMode flushMode,
         SafetyRules rules,
         Duration deletionWaitMax,
-        Duration keyCompareInterval) {
+        Duration keyCompareInterval,
+        DurableBatches durable) {
     /** The defaults that operators know. */
     public static final ReplicaSettings DEFAULTS =
             new ReplicaSettings(Duration.ofSeconds(30), TruncationMode.LEADER_EPOCH, FlushMode.ASYNC);
@@ -33,6 +36,17 @@ public record ReplicaSettings(
         if (replicaLagTimeMax.isNegative() || replicaLagTimeMax.isZero()) {
             throw new IllegalArgumentException("replica.lag.time.max.ms must be positive: " + replicaLagTimeMax);
         }
+    }
+
+    /** The flush mode holds for all batches. */
+    public ReplicaSettings(
+            Duration replicaLagTimeMax,
+            TruncationMode truncation,
+            FlushMode flushMode,
+            SafetyRules rules,
+            Duration deletionWaitMax,
+            Duration keyCompareInterval) {
+        this(replicaLagTimeMax, truncation, flushMode, rules, deletionWaitMax, keyCompareInterval, DurableBatches.NONE);
     }
 
     /** With the default times for compacted logs. */
@@ -48,7 +62,7 @@ public record ReplicaSettings(
 
     /** The same under other rules. */
     public ReplicaSettings withRules(SafetyRules kept) {
-        return new ReplicaSettings(replicaLagTimeMax, truncation, flushMode, kept, deletionWaitMax, keyCompareInterval);
+        return new ReplicaSettings(replicaLagTimeMax, truncation, flushMode, kept, deletionWaitMax, keyCompareInterval, durable);
     }
 
     /** Whether a replica counts with its forced end, and a follower forces before its next fetch. */

@@ -110,7 +110,8 @@ final class Replicas {
                         broker.log().flush().mode(),
                         environment.rules(),
                         broker.deletionWaitMax(),
-                        broker.keyCompareInterval()),
+                        broker.keyCompareInterval(),
+                        TransactionBatches.in(broker, environment.rules())),
                 fetchers(broker, environment.threadCounts(), environment.firstFetchBackoff()),
                 FetchSettings.DEFAULTS
                         .withRoundsFor(config.lagTimeMax())

@@ -53,7 +53,9 @@ final class Storage {
         this.paths = config.storage().logDirectories();
         this.bootId = environment.bootId();
         this.randomness = environment.randomness("directory");
-        int flushersPerDirectory = config.log().flush().mode() == FlushMode.SYNC
+        boolean requestsWait =
+                config.log().flush().mode() == FlushMode.SYNC || config.transactionFlushMode() == FlushMode.SYNC;
+        int flushersPerDirectory = requestsWait
                 ? environment.threadCounts().perDirectory(paths.size())
                 : 1;
         this.flushers =
