@@ -109,7 +109,9 @@ final class Accountable {
         /** A batch that was compacted before it was copied may have no record that contradicts what is written in its place. */
         private boolean isLostFor(BatchMark other) {
             boolean isOtherBatch = batch.records().isEmpty() || !other.records().isEmpty();
-            return excused && isCopied && isOtherBatch && batch.epoch() != other.epoch();
+            // A marker has no record either.
+            boolean hidesChange = (isCopied && isOtherBatch) || other.transaction() != null;
+            return excused && hidesChange && batch.epoch() != other.epoch();
         }
     }
 

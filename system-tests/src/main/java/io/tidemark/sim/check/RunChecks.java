@@ -42,6 +42,7 @@ public final class RunChecks {
     private final List<Invariant> invariants;
     private final SortedSet<Integer> witnesses = new TreeSet<>();
     private final SortedSet<Integer> wiped = new TreeSet<>();
+    private final PowerLosses powerLosses = new PowerLosses();
     private List<Acknowledged> acknowledged = new ArrayList<>();
     private boolean wasRestored;
 
@@ -149,6 +150,7 @@ public final class RunChecks {
     /** A machine lost its disk with everything on it. */
     public void wiped(int brokerId) {
         disasters.struck(brokerId);
+        powerLosses.diskLost(brokerId, disasters.tick());
         mirrors.diskGone(brokerId);
         witnesses.remove(brokerId);
         wiped.add(brokerId);
@@ -203,6 +205,7 @@ public final class RunChecks {
     /** A machine's copy of a partition is bad from that offset on, and will be cut there. */
     public void damaged(int brokerId, TopicPartition partition, long fromOffset) {
         disasters.struck(brokerId);
+        powerLosses.diskLost(brokerId, disasters.tick());
         disasters.settled(brokerId);
         ReplicaMirror mirror = mirrors.of(partition, brokerId);
         if (mirror != null) {
@@ -461,7 +464,9 @@ public final class RunChecks {
         if (disasters.isPending(brokerId) || !disasters.since(brokerId, states.began(partition, leaderEpoch))) {
             return false;
         }
-        return mirror == null || lacks(mirror, batch);
+        return (mirror == null || lacks(mirror, batch))
+                && (PowerLosses.mayTake(partition, batch)
+                        || powerLosses.lostDiskSince(brokerId, states.began(partition, leaderEpoch)));
     }
 
     /** A mirror commits placeholders, which have no record that a shorter log could be seen to lack. */
@@ -478,13 +483,15 @@ public final class RunChecks {
         if (process != null) {
             disasters.processStarted(process.processNonce());
         }
+        boolean lostDisk = powerLosses.onStart(brokerId);
         if (disasters.isPending(brokerId)) {
             disasters.settled(brokerId);
             accountable.forEach((partition, each) -> {
                 ReplicaMirror mirror = mirrors.of(partition, brokerId);
                 each.destroyed(
                         brokerId,
-                        batch -> mirror == null || mirror.endsBeforeEpoch(batch.epoch()) || lacks(mirror, batch));
+                        batch -> (mirror == null || mirror.endsBeforeEpoch(batch.epoch()) || lacks(mirror, batch))
+                                && (lostDisk || PowerLosses.mayTake(partition, batch)));
             });
         }
     }

@@ -57,6 +57,8 @@ final class ConsumerApplication extends Application implements GroupMember.Owner
     private void turn() {
         if (member.epoch() > 0) {
             group.checks.received(memberId(), member.epoch());
+        } else {
+            group.checks.startsOver(memberId());
         }
         commit();
     }
@@ -98,6 +100,9 @@ final class ConsumerApplication extends Application implements GroupMember.Owner
     public void lost(SortedSet<TopicPartition> partitions) {
         pendingRelease.cancel();
         release(partitions);
+        if (member.epoch() == 0) {
+            group.checks.startsOver(memberId());
+        }
     }
 
     /** The instance id is still in use, or the group still has classic members: it tries again, as after a restart. */

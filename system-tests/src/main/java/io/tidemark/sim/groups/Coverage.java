@@ -3,7 +3,7 @@ package io.tidemark.sim.groups;
 /** What runs with groups count, to show that the checks had something to judge. */
 public enum Coverage {
     RUNS("runs with groups"),
-    /** G1, G3 and G4 are not checked for a group after that. */
+    /** G1, G3 and G4 are not checked for the group until its coordinator has loaded what is left. */
     EXCUSED("groups whose log lost a last copy"),
     CLASSIC_REBALANCES("classic rebalances"),
     CONSUMER_REBALANCES("KIP-848 rebalances"),

@@ -15,6 +15,7 @@ import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Head;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Assigned;
@@ -69,7 +70,13 @@ final class GroupChecks {
     private final SortedMap<String, Integer> firstSeen = new TreeMap<>();
 
     private int lastDeletion = -1;
-    private boolean isExcused;
+    private boolean isSuspended;
+
+    /** Members from before a loss, which may hold partitions and epochs that the coordinator has forgotten. */
+    private final SortedSet<String> misled = new TreeSet<>();
+
+    /** Also those that have started over: an earlier commit can still arrive, with an epoch that is in use again. */
+    private final SortedSet<String> everMisled = new TreeSet<>();
 
     GroupChecks(String group, Consumer<Coverage> count) {
         this.group = group;
@@ -80,16 +87,29 @@ final class GroupChecks {
         return images.get(images.size() - 1);
     }
 
-    /** A disaster took committed records of the group's log, so its history no longer tells what the coordinator must do. */
-    void excuse() {
-        if (!isExcused) {
-            count.accept(Coverage.EXCUSED);
+    /** A disaster took committed records of the group, so its history does not tell what the coordinator must do. */
+    void suspend() {
+        count.accept(Coverage.EXCUSED);
+        isSuspended = true;
+        for (GroupImage image : images) {
+            misled.addAll(image.all(ClassicMember.class).keySet());
+            misled.addAll(image.all(ConsumerMember.class).keySet());
         }
-        isExcused = true;
+        everMisled.addAll(misled);
+        epochs.clear();
     }
 
-    boolean isExcused() {
-        return isExcused;
+    /** The checks go on from what the coordinator's log has now. */
+    void resume(SortedMap<RecordKey, Value> left) {
+        SortedMap<RecordKey, Value> own = new TreeMap<>(left);
+        own.keySet().removeIf(key -> !key.group().equals(group));
+        images.add(new GroupImage(own));
+        isSuspended = false;
+    }
+
+    /** The member has dropped all that it was given, and its open calls. */
+    void startsOver(String memberId) {
+        misled.remove(memberId);
     }
 
     /** The metadata for the offsets of the next request. */
@@ -129,7 +149,13 @@ final class GroupChecks {
 
     /** The group's records of one committed batch. Decisions can share a batch, so each record gives an image. */
     void committed(List<GroupRecord> batch) {
-        if (isExcused) {
+        if (isSuspended) {
+            for (GroupRecord record : batch) {
+                if (record.key().kind() == RecordKey.Kind.HEAD && record.value() == null) {
+                    lastDeletion = images.size();
+                }
+                advance(record);
+            }
             return;
         }
         int first = images.size() - 1;
@@ -144,12 +170,16 @@ final class GroupChecks {
             } else if (record.key().kind() == RecordKey.Kind.HEAD) {
                 checkHead((Head) record.value(), before.epoch());
             }
-            images.add(before.with(record));
+            advance(record);
         }
         checkMembers(images.get(first), image());
         if (lastDeletion <= first && image().epoch() == images.get(first).epoch()) {
             checkSameAssignment(images.get(first), image());
         }
+    }
+
+    private void advance(GroupRecord record) {
+        images.add(image().with(record));
     }
 
     private void checkHead(@Nullable Head head, int epochBefore) {
@@ -191,7 +221,7 @@ final class GroupChecks {
                             && image.all(ClassicMember.class).containsKey(id));
         }
         return image.all(ConsumerMember.class).containsKey(id)
-                && (overtaken.contains(id) || image.holders(partition).stream().allMatch(id::equals));
+                && (overtaken.contains(id) || everMisled.contains(id) || image.holders(partition).stream().allMatch(id::equals));
     }
 
     private void checkMembers(GroupImage before, GroupImage after) {
@@ -234,7 +264,7 @@ final class GroupChecks {
     void checkResponses() {
         for (Exchange exchange : unchecked) {
             // The replicas of a process that ended in the event of its response were not seen any more.
-            if (!isExcused && exchange.isServerAlive.getAsBoolean()) {
+            if (!isSuspended && exchange.isServerAlive.getAsBoolean()) {
                 check(exchange);
             }
         }
@@ -313,21 +343,24 @@ final class GroupChecks {
 
     /** An assignment reaches a member. */
     void received(String memberId, int epoch) {
+        if (misled.contains(memberId)) {
+            return;
+        }
         Integer before = epochs.put(memberId, epoch);
         // The epochs of a deleted group begin again, and a KIP-848 member keeps its id.
         boolean sawDeletion = firstSeen.getOrDefault(memberId, lastDeletion) < lastDeletion;
-        if (!isExcused && !sawDeletion && before != null && before > epoch) {
+        if (!sawDeletion && before != null && before > epoch) {
             throw violation("EpochsRise", "G3", memberId + " gets epoch " + epoch + " after " + before);
         }
     }
 
     /** All these applications read the partition now; at most one may still be a member with a right to it. */
     void checkOwners(int partition, List<Application> owners) {
-        if (isExcused || owners.size() < 2) {
+        if (isSuspended || owners.size() < 2) {
             return;
         }
         List<Application> unfenced =
-                owners.stream().filter(owner -> !isFenced(owner, partition)).toList();
+                owners.stream().filter(owner -> !misled.contains(owner.memberId()) && !isFenced(owner, partition)).toList();
         if (unfenced.size() > 1) {
             throw violation("OneOwner", "G3", unfenced + " read partition " + partition + " in " + image());
         }

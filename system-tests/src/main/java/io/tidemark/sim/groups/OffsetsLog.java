@@ -9,6 +9,7 @@ import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimProcess;
 import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.Lineage;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -38,7 +40,12 @@ final class OffsetsLog {
     /** By broker, what its shard was last compared at. */
     private final SortedMap<Integer, Compared> compared = new TreeMap<>();
 
-    private int batches;
+    private final Lineage lineage;
+
+    /** The groups that have lost records, until a coordinator has loaded what is left. */
+    private final SortedSet<String> reached = new TreeSet<>();
+
+    private int lastEpoch;
     private Set<Integer> replicas = new TreeSet<>();
 
     private record Compared(int leaderEpoch, long logEnd) {}
@@ -48,36 +55,61 @@ final class OffsetsLog {
         this.cluster = cluster;
         this.groups = groups;
         this.count = count;
+        this.lineage = new Lineage(cluster.checks(), partition);
     }
 
     void afterEvent() {
         RunChecks checks = cluster.checks();
-        boolean isIntact = !checks.excusesLoss(partition, Excuse.LOST_GROUP_RECORDS);
-        if (!isIntact) {
-            groups.forEach(group -> group.checks.excuse());
-        }
-        for (BatchMark batch : checks.committed(partition, batches)) {
-            batches++;
-            List<GroupRecord> records = replay(batch, committed);
-            for (SimGroup group : groups) {
-                List<GroupRecord> own = records.stream()
-                        .filter(record -> record.key().group().equals(group.name))
-                        .toList();
-                if (!own.isEmpty()) {
-                    group.checks.committed(own);
-                }
-            }
-        }
+        lineage.follow(this::onLoss, this::onCommitted);
         groups.forEach(group -> group.checks.checkResponses());
         for (ReplicaMirror mirror : checks.mirrors().of(partition)) {
             PartitionView view = mirror.view();
             if (view != null && view.role() == PartitionView.Role.LEADER) {
-                compare(mirror.brokerId(), new Compared(view.leaderEpoch(), mirror.logEnd()), isIntact);
+                compare(mirror.brokerId(), new Compared(view.leaderEpoch(), mirror.logEnd()));
             }
         }
     }
 
-    private void compare(int brokerId, Compared now, boolean isIntact) {
+    private void onLoss(Lineage.Loss loss) {
+        loss.lost().stream()
+                .flatMap(batch -> replay(batch, new TreeMap<>()).stream())
+                .forEach(record -> reached.add(record.key().group()));
+        for (SimGroup group : groups) {
+            if (cluster.checks().excuses().useIf(Excuse.LOST_GROUP_RECORDS, reached.contains(group.name))) {
+                group.checks.suspend();
+            }
+        }
+    }
+
+    private void onCommitted(BatchMark batch) {
+        lastEpoch = batch.epoch();
+        List<GroupRecord> records = replay(batch, committed);
+        for (SimGroup group : groups) {
+            List<GroupRecord> own = records.stream()
+                    .filter(record -> record.key().group().equals(group.name))
+                    .toList();
+            if (!own.isEmpty()) {
+                group.checks.committed(own);
+            }
+        }
+    }
+
+    /** Only the disk shows what is left of those groups, since the cleaner may have removed records in favor of lost ones. */
+    private void resumeFromDisk(int brokerId) {
+        List<BatchMark> onDisk = reached.isEmpty() ? null : cluster.checks().reread(partition, brokerId);
+        if (onDisk == null) {
+            return;
+        }
+        SortedMap<RecordKey, Value> left = new TreeMap<>();
+        onDisk.forEach(batch -> replay(batch, left));
+        left.keySet().removeIf(key -> !reached.contains(key.group()));
+        committed.keySet().removeIf(key -> reached.contains(key.group()));
+        committed.putAll(left);
+        groups.stream().filter(group -> reached.contains(group.name)).forEach(group -> group.checks.resume(left));
+        reached.clear();
+    }
+
+    private void compare(int brokerId, Compared now) {
         Compared before = compared.get(brokerId);
         SimProcess process = cluster.machine(brokerId).process();
         if (now.equals(before) || process == null) {
@@ -85,7 +117,11 @@ final class OffsetsLog {
         }
         process.broker().groups().committedState(partition.partition()).ifPresent(shard -> {
             compared.put(brokerId, now);
-            if (isIntact && now.logEnd == cluster.checks().committedEnd(partition)) {
+            boolean isCurrent = now.equals(new Compared(lastEpoch, cluster.checks().committedEnd(partition)));
+            if (isCurrent) {
+                resumeFromDisk(brokerId);
+            }
+            if (isCurrent && reached.isEmpty()) {
                 requireEqual(brokerId, shard, committed);
             }
             if (before == null || before.leaderEpoch != now.leaderEpoch) {

@@ -8,7 +8,6 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.ClientSite;
-import io.tidemark.sim.excuse.Excuse;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -104,7 +103,6 @@ final class SimGroup {
     List<TopicPartition> undelivered() {
         return partitions().stream()
                 .filter(each -> delivered.getOrDefault(each, new BitSet()).nextClearBit(0) < cluster.committedEnd(each))
-                .filter(each -> !cluster.excusesLoss(each, Excuse.LOST_GROUP_INPUT))
                 .toList();
     }
 }

@@ -1,10 +1,14 @@
 package io.tidemark.sim.txn;
 
 import io.tidemark.groups.GroupRecord;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.store.RecordCodec;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
+import io.tidemark.sim.check.Lineage;
+import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.TxnClientPlan;
@@ -16,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Ledger {
     private final SimWorld world;
     private final RunChecks cluster;
-    private final List<TopicPartition> coordinatorPartitions;
+    private final SortedMap<String, Lineage> offsetsByGroup = new TreeMap<>();
     private final CoordinatorLog coordinators;
     private final SortedMap<TxnCoverage, Long> counts = new TreeMap<>();
     private final List<Session> sessions = new ArrayList<>();
@@ -37,20 +42,54 @@ final class Ledger {
     Ledger(SimWorld world, RunChecks cluster, List<TopicPartition> coordinatorPartitions) {
         this.world = world;
         this.cluster = cluster;
-        this.coordinatorPartitions = coordinatorPartitions;
         this.coordinators = new CoordinatorLog(cluster, coordinatorPartitions);
     }
 
-    /** False once a disaster has taken a committed batch of the transaction topic: the coordinator may then decide twice. */
-    boolean isIntact() {
-        return coordinatorPartitions.stream().noneMatch(each -> cluster.excusesLoss(each, Excuse.LOST_TXN_STATE));
+    /** Notes which sessions and transactions a loss in the coordinators' topics reaches. Those that begin later are judged in full. */
+    void afterEvent() {
+        coordinators.follow(id -> {
+            cluster.excuses().use(Excuse.LOST_TXN_STATE);
+            sessionsOf(id).forEach(session -> session.lostState = true);
+            processed.remove(id);
+        });
+        offsetsByGroup.forEach((group, log) -> log.follow(loss -> onLostOffsets(group, loss), batch -> {}));
     }
 
-    boolean areOffsetsIntact(String group) {
-        return isIntact() && !cluster.excusesLoss(SimCluster.offsetsOf(group), Excuse.LOST_TXN_OFFSETS);
+    private void onLostOffsets(String group, Lineage.Loss loss) {
+        boolean isReached = loss.lost().stream()
+                .flatMap(batch -> batch.records().stream())
+                .flatMap(mark -> Stream.ofNullable(
+                        RecordCodec.decode(LogContents.bytes(Objects.requireNonNull(mark.key())), null)))
+                .map(GroupRecord::key)
+                .filter(key -> key.kind() == RecordKey.Kind.PENDING_OFFSET || key.kind() == RecordKey.Kind.ENDED_TRANSACTION)
+                .anyMatch(key -> coordinators.idOf(key.producerId()).equals(group));
+        if (cluster.excuses().useIf(Excuse.LOST_TXN_OFFSETS, isReached)) {
+            transactions.values().stream()
+                    .filter(each -> each.session.id().equals(group))
+                    .forEach(each -> each.lostOffsets = true);
+            processed.remove(group);
+        }
+    }
+
+    /** The topic has lost a batch or a marker of the producer. */
+    void onLostBatch(TxnTopic topic, ProducerIdAndEpoch producer) {
+        cluster.excuses().use(Excuse.LOST_TXN_RECORDS);
+        sessionsOf(coordinators.idOf(producer.id())).forEach(session -> session.lostBatches.add(topic));
+    }
+
+    private Stream<Session> sessionsOf(String id) {
+        return sessions.stream().filter(session -> session.id().equals(id));
+    }
+
+    boolean hasLostState() {
+        return sessions.stream().anyMatch(session -> session.lostState);
     }
 
     Session open(TxnClientPlan.Writer plan) {
+        if (plan.commitsOffsets()) {
+            offsetsByGroup.computeIfAbsent(
+                    plan.transactionalId(), group -> new Lineage(cluster, SimCluster.offsetsOf(group)));
+        }
         Session session = new Session(
                 plan,
                 sessions.stream()
@@ -78,7 +117,7 @@ final class Ledger {
 
     /** A record of the transaction is committed in the partition, and no marker follows it yet. One must be due (T6). */
     void checkOpen(Transaction transaction, ProducerIdAndEpoch producer, TopicPartition partition) {
-        if (isIntact() && !coordinators.hasOpen(transaction.session.id(), producer, partition)) {
+        if (!coordinators.hasOpen(transaction.session.id(), producer, partition)) {
             throw TxnRule.T6.violation(transaction + " is open in " + partition + ", but not at its coordinator");
         }
     }
@@ -109,7 +148,7 @@ final class Ledger {
 
     void observe(Transaction transaction, Transaction.Evidence now) {
         Transaction.Evidence first = transaction.evidence;
-        if (!isIntact()) {
+        if (transaction.session.lostState) {
             return;
         }
         if (first == null) {
@@ -147,10 +186,10 @@ final class Ledger {
                     case NATIVE -> TxnCoverage.NATIVE_COMMITS;
                 },
                 1);
-        if (transaction.inputTo > transaction.inputFrom) {
+        if (transaction.inputTo > transaction.inputFrom && transaction.isOffsetJudged()) {
             count(TxnCoverage.OFFSET_COMMITS, 1);
             Transaction twin = processed(transaction.session.id()).put(transaction.inputFrom, transaction);
-            if (twin != null && areOffsetsIntact(transaction.session.id())) {
+            if (twin != null) {
                 throw TxnRule.T7.violation(
                         twin + " and " + transaction + " have both processed the input at " + twin.inputFrom);
             }
@@ -170,22 +209,21 @@ final class Ledger {
     }
 
     private void checkRefusal(Transaction transaction) {
-        if (transaction.isRefused && transaction.isCommitted() && !transaction.isRepeated && isIntact()) {
+        if (transaction.isRefused && transaction.isCommitted() && !transaction.isRepeated && !transaction.session.lostState) {
             throw TxnRule.T3.violation(transaction + " is committed, but its producer reported that the commit failed");
         }
     }
 
-    /** The input offset behind all that the group's transactions are known to have committed. */
-    long processedUpTo(String group) {
+    /** Of the group's transactions that are known to have committed, the one with the last input. */
+    @Nullable
+    Transaction lastProcessed(String group) {
         Map.Entry<Long, Transaction> last = processed(group).lastEntry();
-        return last == null ? 0 : last.getValue().inputTo;
+        return last == null ? null : last.getValue();
     }
 
-    /** A fetch gives the group's offset, if it has one. It may not be below {@code least}. */
-    void fetched(String group, GroupRecord.@Nullable Offset offset, long least) {
-        if (!areOffsetsIntact(group)) {
-            return;
-        }
+    /** A fetch gives the group's offset, if it has one. It may not be below that of the {@code earlier} transaction. */
+    void fetched(String group, GroupRecord.@Nullable Offset offset, @Nullable Transaction earlier) {
+        long least = earlier != null && earlier.isOffsetJudged() ? earlier.inputTo : 0;
         if ((offset == null ? 0 : offset.offset()) < least) {
             throw TxnRule.T7.violation(
                     "the stable offset of " + group + " is " + offset + " after " + least + " was committed");

@@ -2,6 +2,8 @@ package io.tidemark.sim.txn;
 
 import io.tidemark.sim.plan.TxnClientPlan;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** One process with a transactional id, as the checks see it. */
 final class Session {
@@ -12,6 +14,12 @@ final class Session {
 
     boolean isInitialized;
     boolean isFenced;
+
+    /** Whether the coordinator has lost records of the id since this began, and so may decide its transactions twice. */
+    boolean lostState;
+
+    /** The topics that have lost batches of its producer id since it began. */
+    final SortedSet<TxnTopic> lostBatches = new TreeSet<>();
 
     Session(TxnClientPlan.Writer plan, List<Session> predecessors) {
         this.plan = plan;

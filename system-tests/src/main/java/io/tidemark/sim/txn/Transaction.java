@@ -32,6 +32,9 @@ final class Transaction {
     /** Whether the network repeated one of its requests, so that the producer does not know all attempts. */
     boolean isRepeated;
 
+    /** Whether the offsets topic has lost records of its group since it began. */
+    boolean lostOffsets;
+
     @Nullable
     Evidence evidence;
 
@@ -64,6 +67,11 @@ final class Transaction {
     /** The name of the transaction that wrote the value. */
     static String nameOf(String value) {
         return value.substring(0, value.indexOf('/'));
+    }
+
+    /** Whether no loss can have changed what became of its offset. */
+    boolean isOffsetJudged() {
+        return !lostOffsets && !session.lostState;
     }
 
     boolean isCommitted() {

@@ -164,7 +164,7 @@ final class TxnClient {
 
     /** Fetches and checks the group's offset of the input, which is 0 if it has none. */
     void fetchOffset(String group, boolean requireStable, Consumer<Result<Long>> callback) {
-        long least = requireStable ? ledger.processedUpTo(group) : 0;
+        Transaction earlier = requireStable ? ledger.lastProcessed(group) : null;
         Server<Response.Fetched> server = (host, reply) -> {
             GroupCoordinator groups = host.running().broker().groups();
             var unused = groups.submit(
@@ -184,7 +184,7 @@ final class TxnClient {
                 callback.accept(Result.failed(ErrorCode.UNSTABLE_OFFSET_COMMIT));
             } else {
                 GroupRecord.Offset offset = fetched.offsets().get(INPUT);
-                ledger.fetched(group, offset, least);
+                ledger.fetched(group, offset, earlier);
                 callback.accept(Result.of(offset == null ? 0 : offset.offset()));
             }
         });

@@ -2,30 +2,26 @@ package io.tidemark.sim.txn;
 
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
-import io.tidemark.model.TxnMarker;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.check.AbortedList;
 import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.Lineage;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.RunChecks;
-import io.tidemark.sim.check.TxnMark;
-import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.txn.TxnRecords.Entry;
+import io.tidemark.sim.txn.TxnRecords.Status;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The oracle for one topic: all batches that its replicas ever committed, without compaction or retention. A record is open until the next
- * marker of its producer id, which commits or aborts it. Nothing is checked once a disaster has taken a committed batch of the topic.
+ * The oracle for one topic: all batches that its replicas ever committed. After a loss it goes on from what is left. The loss excuses only
+ * the outcomes of the sessions that it reached, and reads of the log as it was before.
  */
 final class TxnLog {
     private final TxnTopic topic;
@@ -33,46 +29,12 @@ final class TxnLog {
     private final RunChecks cluster;
     private final Ledger ledger;
     private final Supplier<OptionalLong> tierStart;
-    private final NavigableMap<Long, Entry> records = new TreeMap<>();
-    private final NavigableMap<Long, Entry> open = new TreeMap<>();
-    private final SortedMap<String, Entry> byValue = new TreeMap<>();
-    private final SortedMap<String, Long> lastCommittedByKey = new TreeMap<>();
-    private final SortedMap<Long, Short> epochs = new TreeMap<>();
-    private int batches;
-    private int markers;
+    private final Lineage lineage;
 
-    /** The highest log start offset of any replica so far. */
-    private long startOffset;
+    /** The histories that losses have ended. */
+    private final List<TxnRecords> former = new ArrayList<>();
 
-    private enum Status {
-        OPEN,
-        COMMITTED,
-        ABORTED
-    }
-
-    private static final class Entry {
-        private final RecordMark record;
-        private final ProducerIdAndEpoch producer;
-        private Status status = Status.OPEN;
-
-        Entry(RecordMark record, ProducerIdAndEpoch producer) {
-            this.record = record;
-            this.producer = producer;
-        }
-
-        String key() {
-            return Objects.requireNonNull(record.key());
-        }
-
-        String value() {
-            return Objects.requireNonNull(record.value());
-        }
-
-        @Override
-        public String toString() {
-            return "the " + status.name().toLowerCase(Locale.ROOT) + " record " + value() + "@" + record.offset();
-        }
-    }
+    private TxnRecords records;
 
     /** @param tierStart the log start offset that its tier has; empty if it is not tiered */
     TxnLog(TxnTopic topic, RunChecks cluster, Ledger ledger, Supplier<OptionalLong> tierStart) {
@@ -81,72 +43,69 @@ final class TxnLog {
         this.partition = topic.partition();
         this.cluster = cluster;
         this.ledger = ledger;
+        this.lineage = new Lineage(cluster, partition);
+        this.records = new TxnRecords(topic);
     }
 
-    boolean isIntact() {
-        return !cluster.excusesLoss(partition, Excuse.LOST_TXN_RECORDS);
+    /** False once the log has diverged from its tier: what is committed is then not tracked, and the run is not judged. */
+    private boolean isTracked() {
+        return !cluster.hadUnclean(partition);
     }
 
     long startOffset() {
-        return startOffset;
+        return records.startOffset;
+    }
+
+    long endOffset() {
+        return records.endOffset;
     }
 
     void afterEvent() {
+        if (isTracked() && lineage.follow(this::onLoss, this::apply)) {
+            records.open.values().stream()
+                    .filter(entry -> isJudged(transactionOf(entry)))
+                    .forEach(entry -> ledger.checkOpen(transactionOf(entry), entry.producer, partition));
+        }
         OptionalLong ofTier = tierStart.get();
         for (ReplicaMirror mirror : cluster.mirrors().of(partition)) {
-            startOffset = Math.max(startOffset, ofTier.orElse(mirror.startOffset()));
+            records.startOffset = Math.max(records.startOffset, ofTier.orElse(mirror.startOffset()));
         }
-        if (!isIntact()) {
-            return;
-        }
-        int before = batches;
-        for (BatchMark batch : cluster.committed(partition, batches)) {
-            batches++;
-            apply(batch, Objects.requireNonNull(batch.transaction()));
-        }
-        if (batches > before) {
-            open.values().forEach(entry -> ledger.checkOpen(transactionOf(entry), entry.producer, partition));
-        }
-        if (!open.isEmpty()) {
+        if (isTracked() && !records.open.isEmpty()) {
             cluster.mirrors().of(partition).forEach(this::checkStableOffset);
         }
     }
 
-    private void apply(BatchMark batch, TxnMark mark) {
-        Short before = epochs.put(mark.producer().id(), mark.producer().epoch());
-        if (before != null && before > mark.producer().epoch() && ledger.isIntact()) {
-            throw TxnRule.T5.violation(partition + " has a batch of " + mark.producer() + " at " + batch.baseOffset()
-                    + ", after one of epoch " + before);
-        }
-        if (mark.isControl()) {
-            end(Objects.requireNonNull(mark.marker()), batch.baseOffset());
-            return;
-        }
-        for (RecordMark record : batch.records()) {
-            Entry entry = new Entry(record, mark.producer());
-            records.put(record.offset(), entry);
-            open.put(record.offset(), entry);
-            Entry twin = byValue.put(entry.value(), entry);
-            if (twin != null) {
-                throw TxnRule.T4.violation(partition + " has " + twin + " again at " + record.offset());
+    /** All replicas are at rest at that offset. This shows a loss after which nothing was written. */
+    void restsAt(long logEnd) {
+        lineage.continueAt(logEnd, this::onLoss);
+    }
+
+    private void onLoss(Lineage.Loss loss) {
+        loss.lost().forEach(batch -> ledger.onLostBatch(topic, Objects.requireNonNull(batch.transaction()).producer()));
+        former.add(records);
+        records = new TxnRecords(topic);
+        loss.kept().forEach(records::apply);
+    }
+
+    private void apply(BatchMark batch) {
+        String marker = "the marker at " + batch.baseOffset() + " of " + partition;
+        for (Entry entry : records.apply(batch)) {
+            if (isJudged(transactionOf(entry))) {
+                ledger.observe(
+                        transactionOf(entry),
+                        new Transaction.Evidence(entry.status == Status.COMMITTED, TxnRule.T2, marker));
             }
         }
     }
 
-    private void end(TxnMarker marker, long offset) {
-        markers++;
-        Transaction.Evidence evidence =
-                new Transaction.Evidence(marker.commit(), TxnRule.T2, "the marker at " + offset + " of " + partition);
-        for (Entry entry : List.copyOf(open.values())) {
-            if (entry.producer.id() == marker.producer().id()) {
-                open.remove(entry.record.offset());
-                entry.status = marker.commit() ? Status.COMMITTED : Status.ABORTED;
-                if (marker.commit()) {
-                    lastCommittedByKey.merge(entry.key(), entry.record.offset(), Math::max);
-                }
-                ledger.observe(transactionOf(entry), evidence);
-            }
-        }
+    private boolean isJudged(Transaction transaction) {
+        return !transaction.session.lostState && !transaction.session.lostBatches.contains(topic);
+    }
+
+    /** Whether a loss explains that the producer has a transaction open which no coordinator will end. */
+    boolean mayHang(ProducerIdAndEpoch producer) {
+        return records.open.values().stream()
+                .anyMatch(entry -> entry.producer.id() == producer.id() && !isJudged(transactionOf(entry)));
     }
 
     private Transaction transactionOf(Entry entry) {
@@ -155,11 +114,22 @@ final class TxnLog {
 
     private void checkStableOffset(ReplicaMirror mirror) {
         PartitionView view = mirror.view();
-        Map.Entry<Long, Entry> first = open.ceilingEntry(mirror.startOffset());
-        if (view != null && first != null && view.lastStableOffset() > first.getKey()) {
-            throw TxnRule.T1.violation("broker " + mirror.brokerId() + " has the last stable offset "
-                    + view.lastStableOffset() + " in " + partition + ", above " + first.getValue());
+        for (Entry entry : records.open.tailMap(mirror.startOffset()).values()) {
+            if (view != null && view.lastStableOffset() > entry.record.offset() && mustKnow(mirror, entry)) {
+                throw TxnRule.T1.violation("broker " + mirror.brokerId() + " has the last stable offset "
+                        + view.lastStableOffset() + " in " + partition + ", above " + entry);
+            }
         }
+    }
+
+    /** After a loss, a replica may still have the former log, or have cleaned a record by a marker that is now lost. */
+    private boolean mustKnow(ReplicaMirror mirror, Entry open) {
+        long offset = open.record.offset();
+        BatchMark stored = mirror.at(offset);
+        return former.isEmpty()
+                || (stored != null
+                        && stored.isSame(open.batch)
+                        && former.stream().noneMatch(old -> old.has(open.record) && !old.open.containsKey(offset)));
     }
 
     /**
@@ -168,13 +138,18 @@ final class TxnLog {
      * @return how many aborted records it skipped
      */
     int checkRead(String reader, long from, long to, List<RecordMark> read) {
-        if (!isIntact()) {
+        return checkRead(reader, from, to, read, true);
+    }
+
+    /** @param mayBeOld whether the read may be of the log as it was before a loss */
+    private int checkRead(String reader, long from, long to, List<RecordMark> read, boolean mayBeOld) {
+        if (!isTracked()) {
             return 0;
         }
         long next = from;
         for (RecordMark record : read) {
-            Entry entry = records.get(record.offset());
-            if (entry == null || !entry.record.equals(record) || entry.status != Status.COMMITTED) {
+            Entry entry = records.all.get(record.offset());
+            if (!records.hasCommitted(record) && former.stream().noneMatch(old -> old.hasCommitted(record))) {
                 throw TxnRule.T1.violation(reader + " reads " + record + " of " + partition + ", where the log has "
                         + (entry == null ? "no record" : entry));
             }
@@ -185,24 +160,16 @@ final class TxnLog {
             next = record.offset() + 1;
         }
         int aborted = 0;
-        for (Entry entry : records.subMap(from, Math.max(from, to)).values()) {
+        for (Entry entry : records.all.subMap(from, Math.max(from, to)).values()) {
+            long offset = entry.record.offset();
             if (entry.status == Status.ABORTED) {
                 aborted++;
-            } else if (!read.contains(entry.record) && !mayBeGone(entry)) {
+            } else if (!records.mayPass(offset, read)
+                    && former.stream().noneMatch(old -> (mayBeOld || old.has(entry.record)) && old.mayPass(offset, read))) {
                 throw TxnRule.T2.violation(reader + " skips " + entry + " of " + partition);
             }
         }
         return aborted;
-    }
-
-    private boolean mayBeGone(Entry entry) {
-        long offset = entry.record.offset();
-        return switch (topic) {
-            case KEPT -> false;
-            case COMPACTED ->
-                entry.status == Status.COMMITTED && lastCommittedByKey.getOrDefault(entry.key(), offset) > offset;
-            case EXPIRING -> offset < startOffset;
-        };
     }
 
     /** For the end of a run: reads the replica's disk with its own index of aborts, as if it were elected now. */
@@ -216,23 +183,24 @@ final class TxnLog {
                 "a consumer at broker " + brokerId,
                 from,
                 to,
-                AbortedList.visible(stored, replica.log().transactions().aborted(from, to), from));
-        if (isIntact() && replica.view().role() == PartitionView.Role.LEADER) {
+                AbortedList.visible(stored, replica.log().transactions().aborted(from, to), from),
+                false);
+        if (replica.view().role() == PartitionView.Role.LEADER) {
             long left = stored.stream()
                     .map(BatchMark::transaction)
                     .filter(mark -> mark != null && mark.marker() != null)
                     .count();
-            ledger.count(TxnCoverage.CLEANED_MARKERS, topic == TxnTopic.COMPACTED ? markers - left : 0);
+            ledger.count(TxnCoverage.CLEANED_MARKERS, topic == TxnTopic.COMPACTED ? records.markers - left : 0);
             ledger.count(
                     TxnCoverage.EXPIRED_RECORDS,
-                    records.headMap(Math.min(from, startOffset)).size());
+                    records.all.headMap(Math.min(from, records.startOffset)).size());
         }
     }
 
     /** For the end of a run: the log has this record of a committed transaction. */
-    void checkHolds(Transaction.Write write) {
-        Entry entry = byValue.get(write.value());
-        if (isIntact() && (entry == null || entry.status != Status.COMMITTED)) {
+    void checkHolds(Transaction transaction, Transaction.Write write) {
+        Entry entry = records.byValue.get(write.value());
+        if (isJudged(transaction) && (entry == null || entry.status != Status.COMMITTED)) {
             throw TxnRule.T2.violation(write.value() + " belongs to a committed transaction, but " + partition + " has "
                     + (entry == null ? "no such record" : entry));
         }

@@ -1,5 +1,6 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.groups.GroupRecord.PendingOffset;
 import io.tidemark.model.ActiveProducer;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ErrorCode;
@@ -77,6 +78,7 @@ public final class TxnWorkload {
         if (!logs.isEmpty()) {
             return;
         }
+        world.afterEach(ledger::afterEvent);
         for (TxnTopic topic : TxnTopic.values()) {
             topics.create(topic.spec(cluster.brokerIds().size()));
             TxnLog log = new TxnLog(topic, cluster.checks(), ledger, () -> topics.tierStart(topic.partition()));
@@ -178,7 +180,6 @@ public final class TxnWorkload {
         stop();
         writers.forEach(writer -> writer.life.die());
         readers.forEach(TxnReader::drain);
-        ledger.count(TxnCoverage.EXCUSED, ledger.isIntact() ? 0 : 1);
         TxnClient operator = new TxnClient(cluster, site, ledger, OPERATOR, 1);
         for (TopicPartition partition : cluster.transactionPartitions()) {
             awaitOk(
@@ -186,8 +187,11 @@ public final class TxnWorkload {
                     "the coordinator has open transactions",
                     (client, done) -> listOpen(client, partition, done));
         }
+        ledger.count(TxnCoverage.EXCUSED, ledger.hasLostState() ? 1 : 0);
         logs.forEach((topic, log) -> {
-            if (!ledger.isIntact() || !log.isIntact()) {
+            if (ledger.hasLostState() || !cluster.checks().isIntact(topic.partition())) {
+                cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
+                replicas(topic).values().forEach(replica -> log.restsAt(replica.log().end().offset()));
                 awaitOk(
                         operator,
                         "an operator cannot abort what hangs in " + topic.text(),
@@ -200,20 +204,32 @@ public final class TxnWorkload {
                 this::unstable);
         await("consumers stay behind", () -> behind().isEmpty(), this::behind);
         readers.forEach(reader -> reader.client.life.die());
-        groups.stream()
-                .filter(ledger::areOffsetsIntact)
-                .forEach(group -> awaitOk(
-                        operator,
-                        "the offset of " + group + " stays unstable",
-                        (client, done) -> client.fetchOffset(group, true, result -> done.accept(result.error()))));
+        groups.forEach(group -> awaitOk(
+                operator,
+                "the offset of " + group + " stays unstable",
+                (client, done) -> client.fetchOffset(
+                        group, true, result -> done.accept(hangsByLoss(group) ? ErrorCode.NONE : result.error()))));
         operator.life.die();
         cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
         logs.forEach((topic, log) -> replicas(topic).forEach(log::checkReplica));
-        if (ledger.isIntact()) {
-            ledger.committed()
-                    .forEach(transaction -> transaction.writes.forEach(write ->
-                            Objects.requireNonNull(logs.get(write.topic())).checkHolds(write)));
-        }
+        ledger.committed()
+                .forEach(transaction -> transaction.writes.forEach(write ->
+                        Objects.requireNonNull(logs.get(write.topic())).checkHolds(transaction, write)));
+    }
+
+    /** Whether the group has pending offsets, and a loss has reached the transaction of each. */
+    private boolean hangsByLoss(String group) {
+        TopicPartition partition = SimCluster.offsetsOf(group);
+        List<Transaction> pending = new ArrayList<>();
+        cluster.leader(partition)
+                .filter(cluster::isRunning)
+                .flatMap(id -> cluster.machine(id).running().broker().groups().committedState(partition.partition()))
+                .ifPresent(state -> state.forEach((key, value) -> {
+                    if (key.group().equals(group) && value instanceof PendingOffset offset) {
+                        pending.add(ledger.named(offset.offset().metadata()));
+                    }
+                }));
+        return !pending.isEmpty() && pending.stream().noneMatch(Transaction::isOffsetJudged);
     }
 
     private void await(String problem, BooleanSupplier condition, Supplier<Object> found) {
@@ -260,12 +276,13 @@ public final class TxnWorkload {
         return cluster.leader(partition).equals(Optional.of(host.id()));
     }
 
-    /** What the runbook says after a disaster has taken a marker or a coordinator's record. Gives NONE once nothing is open. */
+    /** What the runbook says after a disaster has taken a marker or a coordinator's record. Gives NONE once nothing that it reached is open. */
     private void abortHanging(TxnClient client, TxnTopic topic, Consumer<ErrorCode> done) {
         TxnClient.Server<Boolean> server = (host, reply) -> {
             MarkerHandler markers = host.running().replication().markers();
             MarkerHandler.Producers found = markers.producers(topic.partition());
             OptionalLong first = found.producers().stream()
+                    .filter(each -> Objects.requireNonNull(logs.get(topic)).mayHang(each.producer()))
                     .mapToLong(ActiveProducer::openTxnFirstOffset)
                     .filter(offset -> offset >= 0)
                     .min();
@@ -331,7 +348,7 @@ public final class TxnWorkload {
         List<String> found = new ArrayList<>();
         for (TxnReader reader : readers) {
             logs.forEach((topic, log) -> {
-                if (log.isIntact() && reader.position(topic) < cluster.checks().committedEnd(topic.partition())) {
+                if (reader.position(topic) < log.endOffset()) {
                     found.add(reader.plan.id() + " at " + reader.position(topic) + " of " + topic.text());
                 }
             });
