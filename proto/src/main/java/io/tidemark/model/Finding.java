@@ -64,6 +64,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** Two replicas of a compacted partition have different keys. */
         REPLICAS_DIFFER,
         /** A broker cannot write the file by which it detects a restore of ZooKeeper and bounds its leader epochs. */
-        MARK_UNWRITABLE
+        MARK_UNWRITABLE,
+        /** A group's committed offset lies beyond the end of its partition. */
+        OFFSET_BEYOND_END
     }
 }

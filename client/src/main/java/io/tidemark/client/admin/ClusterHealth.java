@@ -133,7 +133,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: two replicas of a compacted partition have different keys. */
         REPLICAS_DIFFER,
         /** A warning: a broker cannot write the file by which it detects a restore of ZooKeeper and bounds its leader epochs. */
-        MARK_UNWRITABLE
+        MARK_UNWRITABLE,
+        /** A warning: a group's committed offset lies beyond the end of its partition. */
+        OFFSET_BEYOND_END
     }
 
     /**
@@ -185,6 +187,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.TIER_UPLOAD_LAG
                     || problem.kind() == Kind.TIER_OLD_PURGE
                     || problem.kind() == Kind.TIER_NO_STORE
+                    || problem.kind() == Kind.OFFSET_BEYOND_END
                     || OF_LINKS.contains(problem.kind())
                     || OF_COMPACTED_LOGS.contains(problem.kind())
                     || problem.kind() == Kind.OTHER;

@@ -11,6 +11,7 @@ public final class HealthApi {
     /** The kinds whose subject is a topic or a partition, and what they say without it. */
     private static final Map<Finding.Kind, String> ABOUT_TOPICS = Map.ofEntries(
             Map.entry(Finding.Kind.HANGING_TRANSACTION, "a transaction is hanging"),
+            Map.entry(Finding.Kind.OFFSET_BEYOND_END, "a group's offset is beyond the end"),
             Map.entry(Finding.Kind.TIER_STUCK, "a tier is stuck"),
             Map.entry(Finding.Kind.TIER_FENCED, "a tier is fenced"),
             Map.entry(Finding.Kind.TIER_WAITING, "a partition waits for its tier"),

@@ -26,6 +26,7 @@ final class GroupLags implements AutoCloseable {
                 host.metadata()::view, new GrpcLagRoute(host.config().brokerId(), leader, connections), loop);
         sampler = new LagSampler(broker.groups(), cluster, loop, runtime.clock());
         sampler.start(host.config().groupLagInterval());
+        broker.health().add(sampler::findings);
     }
 
     LeaderLags leader() {

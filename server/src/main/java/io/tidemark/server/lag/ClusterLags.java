@@ -2,6 +2,7 @@ package io.tidemark.server.lag;
 
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.metadata.ClusterView;
@@ -35,6 +36,13 @@ public final class ClusterLags {
     /** @param callback gets a lag for every position, once, on the loop, within {@link #TIMEOUT} */
     public void measure(List<Position> positions, Consumer<Map<Position, Lag>> callback) {
         loop.execute(() -> new Round(callback).start(positions));
+    }
+
+    boolean isMirror(TopicPartition partition) {
+        return view.get()
+                .partition(partition)
+                .filter(state -> state.mirror().isMirror())
+                .isPresent();
     }
 
     /** Confined to the loop. */

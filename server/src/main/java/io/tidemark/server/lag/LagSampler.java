@@ -1,6 +1,7 @@
 package io.tidemark.server.lag;
 
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.model.Finding;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
@@ -14,6 +15,7 @@ public final class LagSampler {
     private final EventLoop loop;
     private final Clock clock;
     private volatile LagSample latest = LagSample.NONE;
+    private volatile List<Finding> findings = List.of();
 
     /** @param loop whose end ends the sampling */
     public LagSampler(GroupCoordinator coordinator, ClusterLags lags, EventLoop loop, Clock clock) {
@@ -34,12 +36,18 @@ public final class LagSampler {
         return latest;
     }
 
+    /** The offsets that were beyond their partitions' ends at the last sample. */
+    public List<Finding> findings() {
+        return findings;
+    }
+
     private void sample(SortedMap<String, GroupCoordinator.Summary> groups, Duration interval) {
         List<Position> positions = groups.values().stream()
                 .flatMap(group -> Position.of(group.offsets()).stream())
                 .toList();
         lags.measure(positions, found -> {
             latest = LagSample.of(clock.wallMs(), interval, groups, found);
+            findings = OffsetsBeyondEnd.find(groups, found, lags::isMirror);
             start(interval);
         });
     }

@@ -11,6 +11,7 @@ import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Finding;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.lag.LagSample.Row;
@@ -20,7 +21,9 @@ import io.tidemark.server.status.States;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -145,6 +148,35 @@ final class LagSamplerTest {
         sampler.start(Duration.ZERO);
 
         assertThat(loops.scheduler().size()).isZero();
+    }
+
+    // Fails if: OffsetsBeyondEnd reports an offset at the end, or one whose leader is absent
+    @Test
+    void shouldReportAnOffsetBeyondTheEndUntilItIsMoved() {
+        sampler.start(INTERVAL);
+        group("g", 0, -1, 5, -7);
+        loops.advance(INTERVAL);
+
+        assertThat(sampler.findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.kind()).isEqualTo(Finding.Kind.OFFSET_BEYOND_END);
+            assertThat(finding.subject()).isEqualTo("orders/1");
+            assertThat(finding.text()).contains("offset 10001", "tidemark group seek g --topic orders/1 --to 10000");
+        });
+
+        group("g", 0, 0);
+        loops.advance(INTERVAL);
+        assertThat(sampler.findings()).isEmpty();
+    }
+
+    @Test
+    void shouldNotReportAPositionThatWaitsInAMirror() {
+        group("g", -1, -1);
+        Map<Position, Lag> lags = new HashMap<>();
+        Position.of(groups.get("g").offsets()).forEach(each -> lags.put(each, new Lag(ErrorCode.NONE, 0, END, 0, 0)));
+
+        assertThat(OffsetsBeyondEnd.find(groups, lags, partition -> partition.partition() == 0))
+                .extracting(Finding::subject)
+                .containsExactly("orders/1");
     }
 
     private List<String> nextSeries() {
