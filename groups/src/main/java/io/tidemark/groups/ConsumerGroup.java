@@ -70,7 +70,9 @@ final class ConsumerGroup extends Group {
         String id = request.member().memberId();
         ConsumerMember member = member(request.member());
         if (request.epoch() < 0) {
-            leave(id, member, request.epoch());
+            if (!Reconciliation.isOutdated(member.ownership(), request, shard.rules)) {
+                leave(id, member, request.epoch());
+            }
             return new Assigned(id, request.epoch(), timing().sessionTimeoutMs(), 0, null);
         }
         Refusal.unless(

@@ -71,6 +71,7 @@ public sealed interface GroupEvent {
      *
      * @param pattern may come with any heartbeat, which is how new matching topics reach the group; see {@link GroupShard#pattern}
      * @param groupPatterns the present topics of the {@linkplain GroupShard#patterns members' patterns}; used if the sender's subscription changes
+     * @param sequence rises with each heartbeat of the member; 0 if its client does not count them
      */
     record ConsumerHeartbeat(
             long token,
@@ -84,13 +85,14 @@ public sealed interface GroupEvent {
             @Nullable ResolvedPattern pattern,
             @Nullable String assignor,
             @Nullable SortedSet<PartitionId> owned,
-            List<ResolvedPattern> groupPatterns)
+            List<ResolvedPattern> groupPatterns,
+            long sequence)
             implements GroupRequest {
         public static final int JOIN = 0;
         public static final int LEAVE = -1;
         public static final int LEAVE_TEMPORARILY = -2;
 
-        /** As a client sends it. */
+        /** As Kafka's clients send it. */
         public ConsumerHeartbeat(
                 long token,
                 String group,
@@ -115,7 +117,8 @@ public sealed interface GroupEvent {
                     pattern,
                     assignor,
                     owned,
-                    List.of());
+                    List.of(),
+                    0);
         }
     }
 

@@ -295,13 +295,27 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
      * @param epoch -2 while a static member is away
      * @param previousEpoch the epoch of the request that moved it to {@code epoch}
      * @param revoking what it must give up, and has not yet confirmed
+     * @param grantedAt the sequence of the last heartbeat whose response assigned a partition that it did not list; else 0
      */
     public record Ownership(
             int epoch,
             int previousEpoch,
             SortedMap<PartitionId, Integer> assigned,
-            SortedMap<PartitionId, Integer> revoking) {
+            SortedMap<PartitionId, Integer> revoking,
+            long grantedAt) {
         static final Ownership NONE = new Ownership(0, 0, Collections.emptySortedMap(), Collections.emptySortedMap());
+
+        public Ownership(
+                int epoch,
+                int previousEpoch,
+                SortedMap<PartitionId, Integer> assigned,
+                SortedMap<PartitionId, Integer> revoking) {
+            this(epoch, previousEpoch, assigned, revoking, 0);
+        }
+
+        Ownership withGrantedAt(long sequence) {
+            return sequence == grantedAt ? this : new Ownership(epoch, previousEpoch, assigned, revoking, sequence);
+        }
 
         boolean heldSince(PartitionId partition, int memberEpoch) {
             Integer since = assigned.containsKey(partition) ? assigned.get(partition) : revoking.get(partition);
@@ -328,7 +342,8 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
             long partitions = (long) target.size()
                     + ownership.assigned().size()
                     + ownership.revoking().size();
-            return 64 + client.size() + sizeOf(instanceId) + sizeOf(rackId) + subscription.size() + 40 * partitions;
+            long fixed = ownership.grantedAt() == 0 ? 64 : 76;
+            return fixed + client.size() + sizeOf(instanceId) + sizeOf(rackId) + subscription.size() + 40 * partitions;
         }
 
         ConsumerMember with(Subscription next) {

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Moves a KIP-848 member toward its target: it gives up partitions, confirms that, and only then enters the target's epoch. */
 final class Reconciliation {
@@ -23,8 +24,32 @@ final class Reconciliation {
             ConsumerHeartbeat request,
             Predicate<PartitionId> isOwned,
             SafetyRules rules) {
+        Ownership next = step(member, targetEpoch, request, isOwned, rules);
+        long grantedAt = member.ownership().grantedAt();
+        SortedSet<PartitionId> owned = request.owned();
+        // Also if the response only repeats the assignment: the earlier one may have been lost.
+        boolean grants = request.sequence() > grantedAt
+                && !(owned == null ? member.ownership().assigned().keySet() : owned)
+                        .containsAll(next.assigned().keySet());
+        return next.withGrantedAt(grants ? request.sequence() : grantedAt);
+    }
+
+    /** Whether the member may have taken up partitions since it sent this heartbeat, which then says nothing about what it reads. */
+    static boolean isOutdated(Ownership current, ConsumerHeartbeat request, SafetyRules rules) {
+        return request.sequence() > 0
+                && request.sequence() <= current.grantedAt()
+                && rules.keeps(SafetyRule.LATE_HEARTBEAT_RELEASES_NOTHING);
+    }
+
+    private static Ownership step(
+            ConsumerMember member,
+            int targetEpoch,
+            ConsumerHeartbeat request,
+            Predicate<PartitionId> isOwned,
+            SafetyRules rules) {
         Ownership current = member.ownership();
-        if (mayHoldAny(request, current.revoking())) {
+        SortedSet<PartitionId> owned = isOutdated(current, request, rules) ? null : request.owned();
+        if (mayHoldAny(owned, current.revoking())) {
             return current;
         }
         if (current.epoch() == targetEpoch
@@ -37,7 +62,7 @@ final class Reconciliation {
         current.assigned()
                 .forEach((partition, since) ->
                         (member.target().contains(partition) ? assigned : revoking).put(partition, since));
-        if (mayHoldAny(request, revoking) && rules.keeps(SafetyRule.REVOCATION_IS_CONFIRMED)) {
+        if (mayHoldAny(owned, revoking) && rules.keeps(SafetyRule.REVOCATION_IS_CONFIRMED)) {
             return new Ownership(current.epoch(), current.previousEpoch(), assigned, revoking);
         }
         for (PartitionId partition : member.target()) {
@@ -52,8 +77,7 @@ final class Reconciliation {
         return new Ownership(targetEpoch, previousEpoch, assigned, Collections.emptySortedMap());
     }
 
-    private static boolean mayHoldAny(ConsumerHeartbeat request, Map<PartitionId, Integer> partitions) {
-        SortedSet<PartitionId> owned = request.owned();
+    private static boolean mayHoldAny(@Nullable SortedSet<PartitionId> owned, Map<PartitionId, Integer> partitions) {
         return !partitions.isEmpty() && (owned == null || owned.stream().anyMatch(partitions::containsKey));
     }
 

@@ -254,7 +254,7 @@ final class ConsumerGroupTest {
 
     private Response match(Identity who, int epoch, ResolvedPattern own, List<ResolvedPattern> all) {
         return shard.send(t -> new ConsumerHeartbeat(
-                t, GROUP, who, epoch, new Client("", ""), null, REBALANCE, null, own, null, orders(), all));
+                t, GROUP, who, epoch, new Client("", ""), null, REBALANCE, null, own, null, orders(), all, 0));
     }
 
     @Test
@@ -306,5 +306,31 @@ final class ConsumerGroupTest {
         shard.log.remove(RecordKey.head(GROUP));
         shard.failOver();
         assertThat(shard.log).isEmpty();
+    }
+
+    private Response numbered(long sequence, int epoch, SortedSet<PartitionId> owned) {
+        SortedSet<String> topics = new TreeSet<>(List.of("orders"));
+        return shard.send(t -> new ConsumerHeartbeat(
+                t, GROUP, A, epoch, TestShard.CLIENT, null, REBALANCE, topics, null, null, owned, List.of(), sequence));
+    }
+
+    // Fails if: Reconciliation.isOutdated() returns false
+    @Test
+    void shouldReleaseNothingForAHeartbeatThatWasSentBeforeTheAssignment() {
+        // The first response is lost, so the second one grants the partitions.
+        numbered(2, 0, orders());
+        numbered(3, 0, orders());
+        beat(B, 0, orders());
+        shard.failOver();
+
+        assertThat(numbered(2, 0, orders())).isEqualTo(assigned(A, 1, orders(0, 2)));
+        assertThat(numbered(3, 0, orders())).isEqualTo(assigned(A, 1, orders(0, 2)));
+        numbered(1, ConsumerHeartbeat.LEAVE, orders());
+        assertThat(beat(B, 2, orders())).isEqualTo(assigned(B, 2, orders()));
+
+        numbered(4, 1, orders(0, 2));
+        assertThat(beat(B, 2, orders())).isEqualTo(assigned(B, 2, orders(1, 3)));
+        numbered(5, 2, orders(0, 2));
+        assertThat(shard.last.records()).isEmpty();
     }
 }

@@ -46,7 +46,7 @@ final class TestShard {
     static final int DELAY = 3_000;
     static final int RETENTION = 1_000_000;
     private static final List<Assignor> ASSIGNORS = List.of(new RoundRobin());
-    private static final Client CLIENT = new Client("client", "host");
+    static final Client CLIENT = new Client("client", "host");
 
     final SortedMap<RecordKey, Value> log = new TreeMap<>();
     final SortedSet<Long> open = new TreeSet<>();

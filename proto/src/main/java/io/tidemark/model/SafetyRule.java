@@ -222,6 +222,9 @@ public enum SafetyRule {
     /** A KIP-848 member holds a partition until it confirms that it gave it up. Without it the next owner starts while it still reads. */
     REVOCATION_IS_CONFIRMED("G3", "partition released without its owner"),
 
+    /** A heartbeat gives up no partition that its member got after sending it. Without it a delayed one hands over what is still being read. */
+    LATE_HEARTBEAT_RELEASES_NOTHING("G3", "partition released by a late heartbeat"),
+
     /** A commit must come from a current member. Without it a fenced member overwrites the offsets of its successor. */
     COMMIT_CHECKS_MEMBER("G4", "commit of a fenced member accepted"),
 

@@ -40,6 +40,7 @@ public final class GroupMapper {
                 .setGroup(settings.group())
                 .setMemberId(heartbeat.memberId())
                 .setMemberEpoch(heartbeat.epoch())
+                .setSequence(heartbeat.sequence())
                 .setInstanceId(settings.instanceId().orElse(""))
                 .setClientId(settings.clientId());
         Heartbeat.Subscription subscription = heartbeat.subscription();

@@ -55,6 +55,7 @@ public final class GroupMember {
     /** Counts the memberships that have ended, so that callbacks of an earlier one are ignored. */
     private long resets;
 
+    private long sequence;
     private boolean revoking;
     private @Nullable Cancellable heartbeat;
     private @Nullable Cancellable offsetFetch;
@@ -218,7 +219,7 @@ public final class GroupMember {
     private void sendLeave() {
         reset("the member has left the group");
         int leave = settings.instanceId().isPresent() ? Heartbeat.LEAVE_TEMPORARILY : Heartbeat.LEAVE;
-        Heartbeat request = new Heartbeat(settings, memberId, leave, null, new TreeSet<>());
+        Heartbeat request = new Heartbeat(settings, memberId, leave, null, new TreeSet<>(), ++sequence);
         calls.call(settings.group(), GroupMapper.heartbeat(request), LEAVE_TIMEOUT, reply -> {
             List<Runnable> callbacks = List.copyOf(afterLeave);
             afterLeave.clear();
@@ -229,7 +230,7 @@ public final class GroupMember {
 
     /** Removes a member that this one replaces, so that its session need not expire. The callback runs whatever the outcome. */
     public Cancellable remove(String previousMemberId, Runnable callback) {
-        Heartbeat request = new Heartbeat(settings, previousMemberId, Heartbeat.LEAVE, null, new TreeSet<>());
+        Heartbeat request = new Heartbeat(settings, previousMemberId, Heartbeat.LEAVE, null, new TreeSet<>(), 0);
         return calls.call(settings.group(), GroupMapper.heartbeat(request), CALL_TIMEOUT, reply -> callback.run());
     }
 
@@ -285,7 +286,7 @@ public final class GroupMember {
             return;
         }
         nextHeartbeat.cancel();
-        Heartbeat request = new Heartbeat(settings, memberId, epoch, subscription, owned());
+        Heartbeat request = new Heartbeat(settings, memberId, epoch, subscription, owned(), ++sequence);
         long sentNs = cluster.clock().monotonicNs();
         heartbeat = calls.call(settings.group(), GroupMapper.heartbeat(request), CALL_TIMEOUT, reply -> {
             heartbeat = null;

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * A heartbeat of KIP-848. It always carries the whole state of the member, so it can be repeated after a lost response.
  *
  * @param subscription null when leaving
+ * @param sequence counts the member's heartbeats from 1; 0 in one that is sent for another member
  */
 record Heartbeat(
         GroupMember.Settings settings,
         String memberId,
         int epoch,
         @Nullable Subscription subscription,
-        SortedSet<PartitionId> owned) {
+        SortedSet<PartitionId> owned,
+        long sequence) {
     static final int JOIN = 0;
     static final int LEAVE = -1;
     static final int LEAVE_TEMPORARILY = -2;

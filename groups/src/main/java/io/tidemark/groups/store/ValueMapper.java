@@ -143,6 +143,7 @@ final class ValueMapper {
                 .addAllPatternTopics(unshared(subscription.pattern().topics()))
                 .setPatternTopicList(
                         SharedTopics.numberOf(subscription.pattern().topics()))
+                .setGrantedAt(ownership.grantedAt())
                 .setEpoch(ownership.epoch())
                 .setPreviousEpoch(ownership.previousEpoch());
         Optional.ofNullable(member.instanceId()).ifPresent(stored::setInstanceId);
@@ -245,7 +246,8 @@ final class ValueMapper {
                         hasList ? member.getEpochWithList() : member.getEpoch(),
                         hasList ? member.getPreviousEpochWithList() : member.getPreviousEpoch(),
                         fromStored(member.getAssignedList()),
-                        fromStored(member.getRevokingList())));
+                        fromStored(member.getRevokingList()),
+                        member.getGrantedAt()));
     }
 
     private static SortedMap<PartitionId, Integer> fromStored(List<StoredMemberPartition> partitions) {

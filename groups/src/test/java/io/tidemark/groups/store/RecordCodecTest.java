@@ -224,4 +224,19 @@ final class RecordCodecTest {
     private static void assertRefused(ByteBuffer key, ByteBuffer value) {
         assertThatIllegalArgumentException().isThrownBy(() -> RecordCodec.decode(key, value));
     }
+
+    @Test
+    void shouldKeepTheSequenceOfAMembersLastGrant() {
+        ConsumerMember member = new ConsumerMember(
+                new Client("", ""),
+                null,
+                null,
+                0,
+                new Subscription(names(), ResolvedPattern.NONE, null),
+                new TreeSet<>(),
+                new Ownership(2, 1, new TreeMap<>(), new TreeMap<>(), Long.MAX_VALUE));
+
+        assertThat(RecordCodec.decode(RecordCodec.encode(MEMBER), RecordCodec.encode(member)))
+                .isEqualTo(new GroupRecord(MEMBER, member));
+    }
 }

@@ -210,7 +210,8 @@ public final class GroupApi {
                         pattern,
                         sent.assignor(),
                         sent.owned(),
-                        groupPatterns),
+                        groupPatterns,
+                        sent.sequence()),
                 callback);
     }
 

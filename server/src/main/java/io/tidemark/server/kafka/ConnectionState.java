@@ -3,13 +3,22 @@ package io.tidemark.server.kafka;
 import io.tidemark.runtime.Cancellable;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a handler keeps from one request of a connection to the next: a fetch session, and attachments. Confined to the connection's loop. */
 public final class ConnectionState {
+    private static final AtomicLong OPENED = new AtomicLong();
+
+    private final long number = OPENED.incrementAndGet();
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>(1);
     private @Nullable Cancellable kept;
+
+    /** Greater for a connection that was opened later. Callable on any thread. */
+    public long number() {
+        return number;
+    }
 
     public @Nullable Cancellable get() {
         return kept;

@@ -54,6 +54,10 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
             words += " --faults restore";
             mix = RestoreSequence.MIX.with(rules);
         }
+        if (rule == SafetyRule.LATE_HEARTBEAT_RELEASES_NOTHING) {
+            words += " --groups-one-in 1 --transactions-one-in 0 --tiered-one-in 0 --mirrored-one-in 0";
+            mix = new Mix(mix.families(), mix.steps(), rules, mix.truncation(), 1, 0, 0, 0);
+        }
         if (rule.rule().startsWith("R")) {
             words += " --tiered-one-in 1";
             mix = mix.withTieredOneIn(1);

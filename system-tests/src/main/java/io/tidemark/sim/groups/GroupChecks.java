@@ -63,8 +63,11 @@ final class GroupChecks {
     /** By member id, the last epoch that reached it with an assignment. */
     private final SortedMap<String, Integer> epochs = new TreeMap<>();
 
-    /** Members of which a heartbeat arrived after a later one. It may have given up partitions that the member got in between. */
-    private final SortedSet<String> overtaken = new TreeSet<>();
+    /** Members whose last join arrived after a later heartbeat. */
+    private final SortedSet<String> joinedLate = new TreeSet<>();
+
+    /** Members that were removed, and stored again for such a join. Their processes are as fenced as before. */
+    private final SortedSet<String> revived = new TreeSet<>();
 
     /** By member id, the index of the image that its first KIP-848 heartbeat met. */
     private final SortedMap<String, Integer> firstSeen = new TreeMap<>();
@@ -124,8 +127,11 @@ final class GroupChecks {
             deletions.add(exchange);
         } else if (request instanceof ConsumerHeartbeat heartbeat) {
             firstSeen.putIfAbsent(heartbeat.member().memberId(), exchange.since);
-            if (isLate) {
-                overtaken.add(heartbeat.member().memberId());
+            if (heartbeat.epoch() == ConsumerHeartbeat.JOIN && isLate) {
+                joinedLate.add(heartbeat.member().memberId());
+            } else if (heartbeat.epoch() == ConsumerHeartbeat.JOIN) {
+                joinedLate.remove(heartbeat.member().memberId());
+                revived.remove(heartbeat.member().memberId());
             }
         }
         return exchange;
@@ -179,6 +185,11 @@ final class GroupChecks {
     }
 
     private void advance(GroupRecord record) {
+        if (record.value() instanceof ConsumerMember
+                && !image().values().containsKey(record.key())
+                && joinedLate.contains(record.key().name())) {
+            revived.add(record.key().name());
+        }
         images.add(image().with(record));
     }
 
@@ -221,7 +232,7 @@ final class GroupChecks {
                             && image.all(ClassicMember.class).containsKey(id));
         }
         return image.all(ConsumerMember.class).containsKey(id)
-                && (overtaken.contains(id) || everMisled.contains(id) || image.holders(partition).stream().allMatch(id::equals));
+                && (revived.contains(id) || everMisled.contains(id) || image.holders(partition).stream().allMatch(id::equals));
     }
 
     private void checkMembers(GroupImage before, GroupImage after) {
@@ -374,7 +385,7 @@ final class GroupChecks {
             return owner.epoch() != image.epoch();
         }
         return !image.all(ConsumerMember.class).containsKey(id)
-                || (overtaken.contains(id) && !image.holders(partition).contains(id));
+                || (revived.contains(id) && !image.holders(partition).contains(id));
     }
 
     Violation violation(String name, String rule, String what) {

@@ -9,7 +9,6 @@ import io.tidemark.sim.plan.MemberPlan.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Adds consumer groups to a plan: their members, and faults that are aimed at the coordinator and at the members' links to it. */
 final class GroupMix {
@@ -102,10 +101,22 @@ final class GroupMix {
             faults.add(new MoveRequest.ReassignAll(new MoveRequest.Reassign(to, 0)));
         }
         int strikeMs = random.nextInt(lengthMs);
-        return Stream.concat(
-                        faults.stream().map(fault -> new TimedFault(random.nextInt(lengthMs), fault)),
-                        onCoordinator().stream().map(fault -> new TimedFault(strikeMs, fault)))
-                .toList();
+        List<TimedFault> timed = new ArrayList<>();
+        List<SimFault> onCoordinator = onCoordinator();
+        faults.forEach(fault -> timed.add(new TimedFault(random.nextInt(lengthMs), fault)));
+        onCoordinator.forEach(fault -> timed.add(new TimedFault(strikeMs, fault)));
+        members.stream()
+                .filter(each -> each.protocol() == Protocol.CONSUMER && !each.steps().isEmpty())
+                .forEach(each -> timed.add(repeatFirstHeartbeats(each)));
+        return timed;
+    }
+
+    /** They list no partitions, and arrive again when the member has some. */
+    private static TimedFault repeatFirstHeartbeats(MemberPlan member) {
+        Link link = new Link(new Target.Host(member.id()), COORDINATOR);
+        return new TimedFault(
+                member.steps().get(0).atMs(),
+                new NetworkFault.Duplicate(link, 1_000, LONGEST_DELAY_MS, LONGEST_DELAY_MS));
     }
 
     private SimFault onLink() {

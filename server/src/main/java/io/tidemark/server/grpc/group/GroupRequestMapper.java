@@ -33,6 +33,7 @@ public final class GroupRequestMapper {
         GroupHeartbeatRequest.Subscription subscription = request.getSubscription();
         boolean subscribes = request.hasSubscription();
         require(!request.getMemberId().isEmpty(), "a heartbeat needs a member id");
+        require(request.getSequence() >= 0, "the sequence must not be negative");
         require(!subscribes || subscription.getRebalanceTimeoutMs() > 0, "the rebalance timeout must be positive");
         return new GroupEvent.ConsumerHeartbeat(
                 token,
@@ -45,7 +46,9 @@ public final class GroupRequestMapper {
                 subscribes ? new TreeSet<>(subscription.getTopicsList()) : null,
                 subscribes ? new ResolvedPattern(subscription.getPattern(), new TreeSet<>()) : null,
                 orNull(subscription.getAssignor()),
-                request.hasOwned() ? owned(request.getOwned()) : null);
+                request.hasOwned() ? owned(request.getOwned()) : null,
+                List.of(),
+                request.getSequence());
     }
 
     public static GroupEvent.CommitOffsets commit(long token, CommitOffsetsRequest request) {

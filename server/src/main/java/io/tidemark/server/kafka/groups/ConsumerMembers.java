@@ -32,6 +32,7 @@ final class ConsumerMembers {
 
     private final GroupApi groups;
     private final MetadataApi metadata;
+    private final MemberConnections connections = new MemberConnections();
 
     ConsumerMembers(GroupApi groups, MetadataApi metadata) {
         this.groups = groups;
@@ -52,6 +53,12 @@ final class ConsumerMembers {
             Calls.respond(exchange, failed, assigned(exchange, failed));
             return;
         }
+        long connection = exchange.connectionState().number();
+        if (connections.isReplaced(request.groupId(), request.memberId(), connection)) {
+            // A client that does still use this connection opens a new one, and repeats its whole state there.
+            exchange.close("a late heartbeat: its member has since got an assignment on a newer connection");
+            return;
+        }
         List<String> topics = request.subscribedTopicNames();
         String regex = request.subscribedTopicRegex();
         List<TopicPartitions> owned = request.topicPartitions();
@@ -67,7 +74,12 @@ final class ConsumerMembers {
                 regex == null ? null : new ResolvedPattern(regex, new TreeSet<>()),
                 request.serverAssignor(),
                 owned == null ? null : flatten(owned));
-        Calls.one(groups, exchange, heartbeat, response -> assigned(exchange, response));
+        Calls.one(groups, exchange, heartbeat, response -> {
+            if (response instanceof Response.Assigned assigned && assigned.assignment() != null) {
+                connections.onAssigned(request.groupId(), assigned.memberId(), connection);
+            }
+            return assigned(exchange, response);
+        });
     }
 
     private static SortedSet<PartitionId> flatten(List<TopicPartitions> topics) {

@@ -14,6 +14,7 @@ import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.JoinGroupMessages;
@@ -39,6 +40,7 @@ import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.kafka.ConnectionState;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.common.RecordingExchange;
 import io.tidemark.server.metadata.ClusterView;
@@ -50,6 +52,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,7 @@ final class GroupRoutesTest {
                     null),
             new ManualClock());
     private Caller caller = Caller.ANONYMOUS;
+    private ConnectionState connection = new ConnectionState();
 
     @ParameterizedTest
     @EnumSource
@@ -119,6 +123,41 @@ final class GroupRoutesTest {
                         new DeleteGroupsMessages.Result("b", KafkaError.NONE),
                         new DeleteGroupsMessages.Result("a", KafkaError.COORDINATOR_LOAD_IN_PROGRESS));
         assertThat(exchange.outcome).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    // Fails if: ConsumerMembers.heartbeat() ignores the connection, or lets a refused heartbeat replace it
+    @Test
+    void shouldDropAHeartbeatOnAConnectionThatItsMemberHasReplaced() {
+        ConnectionState older = new ConnectionState();
+        ConnectionState newer = new ConnectionState();
+        heartbeat("m", newer);
+        waiting.get(0).accept(LOADING);
+        assertThat(heartbeat("m", older).closeReason).isNull();
+
+        heartbeat("m", newer);
+        waiting.get(2).accept(new Response.Assigned("m", 1, 1, 1, new TreeSet<>()));
+
+        assertThat(heartbeat("m", older).closeReason).contains("late heartbeat");
+        assertThat(submitted).hasSize(3);
+        assertThat(heartbeat("m", newer).closeReason).isNull();
+        assertThat(heartbeat("other", older).closeReason).isNull();
+    }
+
+    @Test
+    void shouldRememberTheConnectionsOfTheLastMembersOnly() {
+        MemberConnections connections = new MemberConnections();
+        for (int i = 0; i <= MemberConnections.MAX_MEMBERS; i++) {
+            connections.onAssigned("g", "m" + i, 2);
+        }
+
+        assertThat(connections.isReplaced("g", "m0", 1)).isFalse();
+        assertThat(connections.isReplaced("g", "m1", 1)).isTrue();
+    }
+
+    private RecordingExchange<?> heartbeat(String member, ConnectionState connection) {
+        var leave = new ConsumerGroupHeartbeatMessages.Request("g", member, -1, null, null, -1, null, null, null, null);
+        this.connection = connection;
+        return send(ConsumerGroupHeartbeatMessages.API, 1, leave);
     }
 
     @Test
@@ -280,6 +319,7 @@ final class GroupRoutesTest {
         Route<Q, R> route = (Route<Q, R>)
                 routes.stream().filter(each -> each.api() == api).findFirst().orElseThrow();
         RecordingExchange<R> exchange = new RecordingExchange<>(version, caller);
+        exchange.connection = connection;
         route.handler().handle(request, exchange);
         return exchange;
     }
