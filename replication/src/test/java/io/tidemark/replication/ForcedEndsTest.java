@@ -19,10 +19,12 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.TestLogs;
 import io.tidemark.replication.fetch.TestStates;
+import io.tidemark.replication.internal.DurableBatches;
 import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
@@ -193,5 +195,32 @@ final class ForcedEndsTest {
 
         // then
         assertThat(told).containsExactly("forced up to 1");
+    }
+
+    // Fails if: LocalReplicaState.countedEnd() ignores awaitsFlush(); FlushTrigger flushes after every batch
+    @Test
+    void shouldWaitInAsyncModeOnlyForTheFlushOfADurableBatch() {
+        Duration day = Duration.ofDays(1);
+        DurableBatches second = partition -> batch -> batch.baseOffset() == 1;
+        ReplicaSettings settings = new ReplicaSettings(
+                day, TruncationMode.LEADER_EPOCH, FlushMode.ASYNC, SafetyRules.ALL, day, day, second);
+        Partition leader = new Partition(logs.open(P0, TestLogs.TOPIC_ID, LogConfig.DEFAULTS), 1, () -> 101, settings, 0);
+        table.put(leader);
+        forcedEnds.listen();
+        leader.become(TestStates.led(P0, 1, 5, 1, 1, 2), 0);
+
+        for (long end = 1; end <= 2; end++) {
+            append(leader);
+            proves(leader, end);
+            assertThat(leader.view().highWatermark()).isEqualTo(1);
+        }
+        loops.runAll();
+        assertThat(told).containsExactly("high watermark 2");
+
+        append(leader);
+        proves(leader, 3);
+        loops.runAll();
+        assertThat(leader.view().highWatermark()).isEqualTo(3);
+        assertThat(leader.log().forcedEnd().offset()).isEqualTo(2);
     }
 }

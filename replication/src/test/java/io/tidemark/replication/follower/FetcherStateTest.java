@@ -385,4 +385,39 @@ final class FetcherStateTest {
         // then
         assertThat(fetcher.next().changed()).hasSize(3_000);
     }
+
+    // Fails if: FetcherState.wanted() ignores a flush, or maxWaitMs() does
+    @Test
+    void shouldGoOnWithTheOtherPartitionsWhileOneIsFlushed() {
+        fetcher.openSession(P0, P1);
+        fetcher.next();
+        fetcher.done(FetcherDriver.only(fetcher.answer(FetcherDriver.data(P0, 9))), 12, 4);
+        fetcher.state.onFlushing(P0, fetcher.nowNs);
+
+        ReplicaFetch.Request during = fetcher.next();
+        assertThat(during.changed()).isEmpty();
+        assertThat(during.forgotten()).containsExactly(P0);
+        assertThat(during.maxWaitMs()).isEqualTo(1);
+
+        fetcher.done(FetcherDriver.only(fetcher.answer(FetcherDriver.data(P1, 9))), 11, 4);
+        fetcher.nowNs += FetcherDriver.LONGEST_NS;
+        ReplicaFetch.Request later = fetcher.next();
+        assertThat(later.changed()).containsExactly(new FetchEntry(TOPIC, P1, 4, 11, 4, 0, 1_000));
+        assertThat(later.maxWaitMs()).isEqualTo(251);
+
+        fetcher.answer();
+        fetcher.state.onFlushed(P0, fetcher.nowNs);
+        ReplicaFetch.Request after = fetcher.next();
+        assertThat(after.changed()).containsExactly(new FetchEntry(TOPIC, P0, 4, 12, 4, 0, 1_000));
+        assertThat(after.maxWaitMs()).isEqualTo(500);
+    }
+
+    @Test
+    void shouldWaitWithoutARequestOrATimerWhileAllPartitionsAreFlushed() {
+        fetcher.openSession(P0);
+        fetcher.state.onFlushing(P0, fetcher.nowNs);
+
+        assertThat(fetcher.tryNext()).isEmpty();
+        assertThat(fetcher.wakeAtNs()).isEmpty();
+    }
 }

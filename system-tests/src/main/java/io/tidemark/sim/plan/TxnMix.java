@@ -5,8 +5,9 @@ import io.tidemark.sim.MessageKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** Adds transactions to a plan: their clients, and faults that delay, lose and repeat their requests or depose their coordinator. */
+/** Adds transactions to a plan: their clients, and faults that delay, lose and repeat their requests, depose their coordinator, or cut all power. */
 final class TxnMix {
     private static final int FIRST_WRITER = 300;
     private static final int READER = 350;
@@ -58,7 +59,15 @@ final class TxnMix {
                 List.of(repeat(new Link(random.oneIn(2) ? writer() : draw.broker(), draw.broker()))),
                 List.of(onLink()),
                 List.of(hold()),
-                random.oneIn(3) ? List.of(new ProcessFault.Crash(draw.broker(), lastsMs())) : onCoordinator());
+                random.oneIn(3) ? List.of(new ProcessFault.Crash(draw.broker(), lastsMs())) : onCoordinator(),
+                random.oneIn(4) ? List.of(blackout()) : List.of());
+    }
+
+    private SimFault blackout() {
+        List<Target> all = IntStream.rangeClosed(1, draw.shape().brokers())
+                .<Target>mapToObj(Target.Host::new)
+                .toList();
+        return new DiskFault.PowerLoss(all, draw.between(20, LONGEST_DELAY_MS));
     }
 
     private SimFault repeat(Link link) {

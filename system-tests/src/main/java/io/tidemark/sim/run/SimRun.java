@@ -36,6 +36,7 @@ import io.tidemark.sim.txn.TxnWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -164,6 +165,11 @@ public final class SimRun {
         Excuse reason = whyOperatorIsNeeded().orElseThrow();
         cluster.checks().excuses().use(reason);
         return new RunResult.NotJudged(counts(judged()), world.digest(), reason);
+    }
+
+    /** Also of a run that ended with a violation, whose result counts none. */
+    Set<Excuse> usedExcuses() {
+        return cluster.checks().excuses().used();
     }
 
     private void play() {
