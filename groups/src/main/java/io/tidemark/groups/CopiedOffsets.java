@@ -5,6 +5,7 @@ import io.tidemark.groups.GroupRecord.Moved;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Topics.Mirror;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.internal.GroupCopy.Intent;
@@ -174,7 +175,8 @@ final class CopiedOffsets {
     private Offset withinReset(TopicPartition partition, Offset offset) {
         Topics.Topic topic = shard.topics.byName().get(partition.topic());
         Mirror mirror = topic != null && topic.id().equals(offset.topicId()) ? topic.mirror() : null;
-        return mirror == null ? offset : mirror.bounded(partition, offset);
+        boolean follows = offset.isCopied() || shard.rules.keeps(SafetyRule.RESET_MOVES_OWN_OFFSETS);
+        return mirror != null && follows ? mirror.bounded(partition, offset) : offset;
     }
 
     void onTimer(StoredGroup group) {

@@ -405,6 +405,24 @@ public enum SafetyRule {
     /** Repeated commits without membership move a group that is idle at the source. Without it they are refused forever. */
     COMMITS_MOVE_GROUP("M5", "only a join moves a group"),
 
+    /** A position that a reset has removed is out of range. Without it its consumer waits, and skips what is copied in front of it. */
+    REMOVED_POSITION_FAILS("M7", "position that a reset removed waits"),
+
+    /** A reset lasts until running consumers have fetched again. Without it the copy overtakes those that have no epochs. */
+    RESET_AWAITS_CONSUMERS("M7", "copy goes on at once after a reset"),
+
+    /** A reset also moves back the offsets that groups have committed here. Without it they skip what is copied again. */
+    RESET_MOVES_OWN_OFFSETS("M5", "own offset stays beyond a reset"),
+
+    /** A mirror's leader epoch stays well above its source's. Without it a position of the source's next epoch seems truncated. */
+    EPOCH_KEEPS_ITS_MARGIN("M7", "leader epoch just above the source's"),
+
+    /** A link copies from a source that cannot tell its log start. Without it an outage of the source's store stops the copy. */
+    COPY_NEEDS_NO_SOURCE_START("M8", "copy waits for the source's log start"),
+
+    /** After a pause, a link that fetches by name checks the topic's id. Without it the copy goes on in a topic that was created anew. */
+    PAUSE_RECHECKS_TOPIC_ID("M1", "topic's id trusted after a pause"),
+
     /** A bucket that lacks what a tier once had is not taken for a new tier. Without it the log start jumps to the local one. */
     ABSENT_IS_NOT_DELETED("R5", "lost bucket taken for a new tier"),
 
@@ -461,6 +479,12 @@ public enum SafetyRule {
 
     /** Outdated replicas are emptied one at a time. Without it the leader has the only copy meanwhile. */
     RECOPIES_TAKE_TURNS("I27", "outdated replicas are emptied together"),
+
+    /** A leader tells a follower that it has stopped waiting for it. Without it a stalled copy misses a marker unawares. */
+    ENDED_WAIT_IS_TOLD("I27", "leader gives up a stalled copy silently"),
+
+    /** A copy that was interrupted inside a transaction starts again. Without it that transaction may stay open on the replica. */
+    INTERRUPTED_COPY_RESTARTS("I27", "copy continues without a marker"),
 
     /** A tombstone waits for every assigned replica. Without it a replica that was away keeps the deleted key. */
     TOMBSTONE_OUTLIVES_ABSENT_REPLICA("I27", "tombstone cleaned by time alone"),

@@ -13,6 +13,7 @@ import io.tidemark.mirror.source.OffsetQueries;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.model.mirror.MirrorReport;
@@ -213,6 +214,7 @@ final class MirroredReplica {
     /** A consumer without epochs learns of a truncation only while the log ends below its position, so the copy must not overtake it. */
     private boolean awaitsConsumers(long nowNs) {
         return first.removedBelow() > first.resetOffset()
+                && environment.rules().keeps(SafetyRule.RESET_AWAITS_CONSUMERS)
                 && nowNs - sinceNs
                         < PAUSES_PER_RESET
                                 * environment.settings().times().longestPause().toNanos();

@@ -196,6 +196,7 @@ final class PartitionCopy {
     }
 
     private void onLeader(Leader found, Local local, long nowNs) {
+        int margin = rules.keeps(SafetyRule.EPOCH_KEEPS_ITS_MARGIN) ? EPOCH_MARGIN : 0;
         if (found.epoch() < local.lastEpoch()) {
             suspectUnlessStale(
                     "the source's leader epoch is below the " + local.lastEpoch()
@@ -203,10 +204,10 @@ final class PartitionCopy {
                     nowNs);
         } else if (found.epoch() > HIGHEST_SOURCE_EPOCH) {
             suspect("the source's leader epoch is above " + HIGHEST_SOURCE_EPOCH, nowNs);
-        } else if (found.epoch() + EPOCH_MARGIN >= leaderEpoch) {
+        } else if (found.epoch() + margin >= leaderEpoch) {
             if (sight("the controller has to raise the leader epoch above the source's " + found.epoch(), nowNs) > 1
                     && rules.keeps(SafetyRule.SOURCE_EPOCH_IS_PASSED)) {
-                ask(new MirrorReport.RaiseEpoch(found.epoch() + 2 * EPOCH_MARGIN));
+                ask(new MirrorReport.RaiseEpoch(found.epoch() + Math.max(1, 2 * margin)));
             }
         } else {
             leader = found;
@@ -269,7 +270,10 @@ final class PartitionCopy {
     void onLogStart(Found found, Local local, long nowNs) {
         boolean isUnknown =
                 found.error() == KafkaError.OFFSET_NOT_AVAILABLE || found.error() == KafkaError.LEADER_NOT_AVAILABLE;
-        if (isUnknown && local.lastEpoch() >= 0 && suspicion == null) {
+        if (isUnknown
+                && local.lastEpoch() >= 0
+                && suspicion == null
+                && rules.keeps(SafetyRule.COPY_NEEDS_NO_SOURCE_START)) {
             // A tiered source cannot tell its start without its store, but serves its tail. A fetch below the start is
             // out of range.
             rereadsLast &= local.endOffset() > Math.max(start.confirmed(), local.startOffset());
@@ -302,7 +306,7 @@ final class PartitionCopy {
      */
     void checkAfterPause(boolean fetchesById, long nowNs) {
         if (step == Step.FETCH
-                && !(hasId && fetchesById)
+                && !(hasId && (fetchesById || !rules.keeps(SafetyRule.PAUSE_RECHECKS_TOPIC_ID)))
                 && nowNs - fetchedNs
                         > times.longestPause().plus(times.maxWait()).toNanos()) {
             step = hasId ? Step.LOCATE : Step.CHECK_EPOCH;

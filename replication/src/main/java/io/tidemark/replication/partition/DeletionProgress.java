@@ -112,6 +112,7 @@ final class DeletionProgress {
     int endedWaits(int brokerId) {
         return followers.stream()
                 .filter(follower -> follower.brokerId() == brokerId)
+                .filter(follower -> rules.keeps(SafetyRule.ENDED_WAIT_IS_TOLD))
                 .mapToInt(FollowerProgress::endedWaits)
                 .sum();
     }

@@ -85,7 +85,7 @@ final class MirrorReach {
         return state != null
                 && state.mirror().isMirror()
                 && state.mirror().mode() != MirrorState.Mode.RESETTING
-                && position > state.mirror().removedBelow()
+                && (position > state.mirror().removedBelow() || !rules.keeps(SafetyRule.REMOVED_POSITION_FAILS))
                 && now.view().servesConsumers()
                 && rules.keeps(SafetyRule.POSITION_AWAITS_COPY);
     }

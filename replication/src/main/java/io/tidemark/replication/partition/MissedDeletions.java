@@ -97,7 +97,9 @@ final class MissedDeletions {
      * follower that it sees copying, but this one may have been away, or stood still for longer than the leader waits.
      */
     private boolean mayLackMarker(Hold hold) {
-        return !hold.equals(continuedIn) && log.transactions().openCount() > 0;
+        return !hold.equals(continuedIn)
+                && log.transactions().openCount() > 0
+                && rules.keeps(SafetyRule.INTERRUPTED_COPY_RESTARTS);
     }
 
     /** Whether the controller is to begin a new epoch in which nobody counts on this replica. */
