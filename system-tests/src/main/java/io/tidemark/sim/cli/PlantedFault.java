@@ -66,6 +66,11 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
             words += " --mirrored-one-in 1";
             mix = mix.withMirroredOneIn(1);
         }
+        if (rule == SafetyRule.ENDED_WAIT_IS_TOLD || rule == SafetyRule.INTERRUPTED_COPY_RESTARTS) {
+            // A run with any of these plays no finale of an absence.
+            words += " --transactions-one-in 0 --tiered-one-in 0 --mirrored-one-in 0";
+            mix = mix.withTransactionsOneIn(0).withTieredOneIn(0).withMirroredOneIn(0);
+        }
         if (rule == SafetyRule.DAMAGED_LEADER_HOLDS_READERS || rule == SafetyRule.SEARCH_REMEMBERS_DAMAGE) {
             // Few plans of the ordinary mix flip a bit.
             words += " --faults network,process,operator,damage"

@@ -54,10 +54,10 @@ final class AbsenceMix {
         return plan.withFaults(all).withLengthMs(Math.max(plan.lengthMs(), returnsMs + 300L));
     }
 
-    /** No replica becomes outdated while the others wait for it. */
+    /** No replica becomes outdated while the others wait for it. A stalled copy sets a wait of its own. */
     private static Finale finale(int waitMs, SeededRandomness chance) {
         return waitMs == LONG_WAIT_MS
-                ? chance.pick(List.of(Finale.NONE, Finale.SMALL_HEAP))
+                ? chance.pick(List.of(Finale.STALLED_COPY, Finale.SMALL_HEAP))
                 : chance.pick(List.of(Finale.ALL_OUTDATED, Finale.CORRUPT_LEADER, Finale.RESTORE));
     }
 

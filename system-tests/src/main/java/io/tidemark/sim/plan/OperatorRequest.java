@@ -45,6 +45,8 @@ public sealed interface OperatorRequest extends SimFault {
             NONE,
             /** A broker that has no memory for groups becomes their coordinator. */
             SMALL_HEAP,
+            /** A new copy stands still inside a transaction until its leader has removed the marker. */
+            STALLED_COPY,
             /** All followers return outdated. */
             ALL_OUTDATED,
             /** The same, to a leader whose log is corrupt. */

@@ -7,6 +7,8 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.sim.MessageGate;
+import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.check.ReplicaMirror;
@@ -22,10 +24,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Plays a {@link Finale} on whatever the run has left, under all invariants. No other fault strikes, so its own check is exact:
+ * Plays a {@link Finale} on whatever the run has left, under all invariants. No other fault strikes, so its own checks are exact:
  *
  * <pre>
  *   RecopyKeepsACopy  a follower always has as much as the longest outdated log had; under a corrupt leader none is emptied
+ *   CopyHasMarkers    a copy that has caught up has no transaction open that its leader has ended
  * </pre>
  */
 final class AbsenceFinale {
@@ -33,6 +36,7 @@ final class AbsenceFinale {
     private static final String NAME = "finale";
     private static final Duration STEP = Duration.ofMillis(50);
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final int SHORT_WAIT_MS = 200;
 
     /** Several lag times: a replica that may empty its log has done so by then. */
     private static final Duration WATCHED = Duration.ofSeconds(2);
@@ -63,6 +67,7 @@ final class AbsenceFinale {
                 state.replicas().stream().filter(id -> id != leader).toList();
         switch (finale) {
             case SMALL_HEAP -> leadWithoutMemory(partition, followers.get(0));
+            case STALLED_COPY -> stallInTransaction();
             case ALL_OUTDATED -> returnTogether(followers);
             case CORRUPT_LEADER -> returnToCorruptLeader(leader, followers);
             case RESTORE -> returnAfterRestore(followers);
@@ -82,6 +87,44 @@ final class AbsenceFinale {
                 "the broker without memory leads",
                 () -> cluster.leader(offsets).equals(Optional.of(small)));
         workload.awaitLoad(offsets);
+    }
+
+    /** The marker lies below a tombstone that was forgotten before the copy began, so its removal raises no bound. */
+    private void stallInTransaction() {
+        shortenWait();
+        int leader = recorded(KEYS).leader();
+        List<Integer> copier =
+                recorded(KEYS).replicas().stream().filter(id -> id != leader).limit(1).toList();
+        setMinIsr(1);
+        stop(copier.get(0));
+        SpentTransaction transaction = SpentTransaction.write(cluster, workload);
+        forgetDeletion();
+        cluster.machine(copier.get(0)).configure("replica.fetch.max.bytes", 1);
+        cluster.start(copier.get(0));
+        cluster.await("the copy is inside the transaction", () -> isInTransaction(copier), LIMIT);
+        MessageGate fetches = cluster.network().hold(MessageKind.FETCH, copier.get(0), leader);
+        repeat(transaction::supersede, "the marker is removed", transaction::isForgotten);
+        fetches.release();
+        awaitRest();
+        if (isInTransaction(copier)) {
+            throw new Violation(
+                    "CopyHasMarkers",
+                    "I27: broker " + copier.get(0) + " is in sync, and has missed a marker of " + KEYS);
+        }
+        cluster.checks().compareReplicas();
+    }
+
+    private void shortenWait() {
+        for (int id : cluster.brokerIds()) {
+            stop(id);
+            cluster.machine(id).configure("log.cleaner.replica.wait.max.ms", SHORT_WAIT_MS);
+            cluster.start(id);
+            awaitRest();
+        }
+    }
+
+    private boolean isInTransaction(List<Integer> brokers) {
+        return replicasOf(brokers).anyMatch(replica -> replica.log().transactions().openCount() > 0);
     }
 
     private void returnTogether(List<Integer> followers) {
@@ -142,6 +185,11 @@ final class AbsenceFinale {
             cluster.run(STEP);
             stop(running.remove(chance.nextInt(running.size())));
         }
+        forgetDeletion();
+        return longestOf(followers);
+    }
+
+    private void forgetDeletion() {
         Log log = cluster.currentLeader(KEYS).orElseThrow().log();
         long end = log.end().offset();
         workload.delete(NAME);
@@ -149,7 +197,6 @@ final class AbsenceFinale {
                 () -> workload.put("kept"),
                 "the tombstone is forgotten",
                 () -> log.deletions().forgottenBelow() > end);
-        return longestOf(followers);
     }
 
     private void bringBack(int follower) {

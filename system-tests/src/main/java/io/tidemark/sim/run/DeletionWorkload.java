@@ -214,7 +214,7 @@ final class DeletionWorkload {
     }
 
     /** Does nothing while the partition has no leader. */
-    private void at(TopicPartition partition, Consumer<BrokerAssembly> request) {
+    void at(TopicPartition partition, Consumer<BrokerAssembly> request) {
         Optional<SimHost> leader = cluster.leader(partition).map(cluster::machine);
         leader.map(SimHost::threads)
                 .ifPresent(threads -> threads.enter(() -> {

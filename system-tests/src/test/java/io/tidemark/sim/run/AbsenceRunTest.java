@@ -65,6 +65,26 @@ final class AbsenceRunTest {
                 .isEmpty();
     }
 
+    // I27. Fails if: AbsenceFinale lets the copy go on before the marker is removed
+    @ParameterizedTest
+    @CsvSource({"ENDED_WAIT_IS_TOLD", "INTERRUPTED_COPY_RESTARTS"})
+    void shouldFindAStalledCopyThatMissesAMarker(SafetyRule waived) {
+        assertThat(stallCopy(SafetyRules.without(waived)).violated()).contains("CopyHasMarkers");
+    }
+
+    // I27. Fails if: MissedDeletions.mayLackMarker() returns false
+    @Test
+    void shouldStartAStalledCopyAgain() {
+        assertThat(stallCopy(SafetyRules.ALL)).isInstanceOf(RunResult.Clean.class);
+    }
+
+    private static RunResult stallCopy(SafetyRules rules) {
+        TimedFault deletions = new TimedFault(
+                0, new OperatorRequest.Deletions(50, 0, 0, OperatorRequest.Deletions.Finale.STALLED_COPY));
+        SimPlan plan = new SimPlan(1, ClusterShape.DEFAULT, rules, List.of(deletions), List.of(), 200);
+        return new SimRun(plan, Trace.OFF).run();
+    }
+
     // Fails if: LocalReplicaState.followCompaction() ignores the census; Replicas registers no findings
     @Test
     void shouldReportReplicasThatAnEarlierVersionHasLeftDifferent() {
