@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /**
  * One pass of Kafka's cleaner. It removes superseded and aborted records, and whole batches without a trace, except each producer's last one.
- * A tombstone, or a marker whose records are gone, stays for {@code delete.retention.ms} from the first pass that keeps it.
+ * A tombstone, or a marker whose batches are gone, stays for {@code delete.retention.ms} from the first pass that keeps it.
  */
 final class KafkaCleaner {
     /** They stand for the active segment. */
@@ -27,8 +27,8 @@ final class KafkaCleaner {
     private final SortedSet<Long> aborted = new TreeSet<>();
     private final SortedSet<Long> lastOfProducers = new TreeSet<>();
 
-    /** Producers with a record left of the transaction that the pass is in. */
-    private final SortedSet<Long> withRecords = new TreeSet<>();
+    /** Producers with a batch left of the transaction that the pass is in. An empty one would open it too. */
+    private final SortedSet<Long> withBatches = new TreeSet<>();
 
     KafkaCleaner(KafkaLog log, SourceHistory history, long nowMs, long retentionMs) {
         this.log = log;
@@ -81,7 +81,7 @@ final class KafkaCleaner {
 
     private ProducedBatch clean(Stored stored) {
         ProducedBatch batch = stored.batch();
-        boolean isSpentMarker = batch.isMarker() && !withRecords.remove(stored.producerId());
+        boolean isSpentMarker = batch.isMarker() && !withBatches.remove(stored.producerId());
         boolean isDue = batch.deleteHorizonMs() >= 0 && nowMs >= batch.deleteHorizonMs();
         boolean hasHorizon = batch.deleteHorizonMs() >= 0;
         List<RecordMark> kept = new ArrayList<>();
@@ -95,8 +95,9 @@ final class KafkaCleaner {
                 hasHorizon |= expires;
             }
         }
-        if (batch.kind() == ProducedBatch.Kind.TRANSACTIONAL && !kept.isEmpty()) {
-            withRecords.add(stored.producerId());
+        if (batch.kind() == ProducedBatch.Kind.TRANSACTIONAL
+                && (!kept.isEmpty() || lastOfProducers.contains(stored.baseOffset()))) {
+            withBatches.add(stored.producerId());
         }
         long horizonMs = batch.deleteHorizonMs() < 0 ? nowMs + retentionMs : batch.deleteHorizonMs();
         return batch.keeping(kept, hasHorizon && !kept.isEmpty() ? horizonMs : -1);
