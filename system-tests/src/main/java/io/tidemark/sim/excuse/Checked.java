@@ -1,5 +1,7 @@
 package io.tidemark.sim.excuse;
 
+import io.tidemark.sim.plan.MirrorFault;
+import io.tidemark.sim.plan.MirrorPlan;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TxnClientPlan;
 import java.util.List;
@@ -20,6 +22,11 @@ public enum Checked {
     TXNS_SETTLE("transactions settle by themselves (T6)"),
     TIER_READS("reads and restarts from a tier (R6, R7)"),
     TIERS_SETTLE("tiers settle (R10)"),
+    MIRROR_COPIES("mirrors read as their sources (M1, M4)"),
+    MIRROR_WRITES("mirrors' writers and log starts (M2, M6)"),
+    MIRROR_SWITCHES("switches keep each record once (M3)"),
+    MIRROR_OFFSETS("copied offsets and moves (M5)"),
+    MIRROR_POSITIONS("ids, epochs and positions in mirrors (M7)"),
     MIRRORS_SETTLE("mirrors settle (M8)");
 
     private final String text;
@@ -43,7 +50,13 @@ public enum Checked {
                 plan.transactions().stream()
                         .anyMatch(client -> client instanceof TxnClientPlan.Writer writer && writer.commitsOffsets());
             case TIER_READS, TIERS_SETTLE -> plan.tiering().isPresent();
-            case MIRRORS_SETTLE -> plan.mirroring().isPresent();
+            case MIRROR_COPIES, MIRROR_WRITES, MIRROR_POSITIONS, MIRRORS_SETTLE -> plan.mirroring().isPresent();
+            case MIRROR_SWITCHES ->
+                Stream.of(MirrorFault.Action.PROMOTE, MirrorFault.Action.FAILOVER, MirrorFault.Action.PROMOTE_UNPROTECTED)
+                        .anyMatch(action -> action.isIn(plan));
+            case MIRROR_OFFSETS ->
+                MirrorFault.Action.MOVE_GROUP.isIn(plan)
+                        && plan.mirroring().filter(link -> link.origin() != MirrorPlan.Origin.TIDEMARK).isPresent();
         };
     }
 

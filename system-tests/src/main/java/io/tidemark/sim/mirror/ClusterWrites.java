@@ -1,5 +1,6 @@
 package io.tidemark.sim.mirror;
 
+import io.tidemark.client.net.Reply;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.MirrorKeys;
 import io.tidemark.model.Acks;
@@ -8,7 +9,6 @@ import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
-import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.partition.LeaderAppend;
@@ -66,21 +66,22 @@ final class ClusterWrites implements Writable {
     }
 
     @Override
-    public void produce(int number, ProducedBatch batch, Acks acks, Consumer<Outcome> callback) {
+    public void produce(int number, ProducedBatch batch, Acks acks, Consumer<Reply> callback) {
         TopicPartition partition = new TopicPartition(Source.TOPIC, number);
         SimHost host = cluster.leader(partition).map(cluster::machine).orElseGet(this::anyHost);
-        this.<ErrorCode>call(
+        this.<Reply>call(
                 MessageKind.KAFKA_PRODUCE,
                 host,
                 reply -> serve(host, partition, batch, acks, reply),
-                error -> callback.accept(
-                        error == null
-                                ? Outcome.UNKNOWN
-                                : switch (error) {
-                                    case NONE -> Outcome.ACKNOWLEDGED;
-                                    case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> Outcome.OUT_OF_ORDER;
-                                    default -> Outcome.UNKNOWN;
-                                }));
+                reply -> callback.accept(reply == null ? Reply.UNKNOWN : reply));
+    }
+
+    private static Outcome outcome(ErrorCode error) {
+        return switch (error) {
+            case NONE -> Outcome.ACKNOWLEDGED;
+            case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> Outcome.OUT_OF_ORDER;
+            default -> Outcome.UNKNOWN;
+        };
     }
 
     private void serve(
@@ -88,7 +89,7 @@ final class ClusterWrites implements Writable {
             TopicPartition partition,
             ProducedBatch batch,
             Acks acks,
-            Consumer<@Nullable ErrorCode> reply) {
+            Consumer<@Nullable Reply> reply) {
         Optional<Partition> replica = cluster.partitionOf(host.id(), partition);
         long endBefore = replica.map(each -> each.log().end().offset()).orElse(0L);
         MirrorState mirror =
@@ -110,7 +111,7 @@ final class ClusterWrites implements Writable {
                     acknowledge(host, partition, batch, result.baseOffset());
                 }
             }
-            reply.accept(result.error());
+            reply.accept(new Reply(outcome(result.error()), result.baseOffset()));
         });
     }
 
@@ -124,11 +125,7 @@ final class ClusterWrites implements Writable {
         if (host == null || process == null || isReadOnly(process)) {
             return () -> {};
         }
-        ProducedBatch batch = ProducedBatch.of(
-                ProducedBatch.Kind.PLAIN,
-                ProducerStamp.NONE,
-                cluster.world().clock().wallMs(),
-                List.of(new RecordMark(0, "stalled", MirrorWorkload.PLAIN + "-stalled")));
+        ProducedBatch batch = ProducedBatch.single(STALLED, cluster.world().clock().wallMs());
         return () -> {
             if (process.equals(host.process())) {
                 Objects.requireNonNull(host.threads()).enter(() -> append(process, batch));

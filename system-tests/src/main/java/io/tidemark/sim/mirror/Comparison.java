@@ -1,7 +1,8 @@
 package io.tidemark.sim.mirror;
 
-import io.tidemark.model.MirrorState;
 import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.mirror.SourceHistory.Batch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,16 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param read with read_committed, from the log start on
  * @param stableOffset up to which it was read
  */
-record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset) {
-    /** Returns whether anything is promised. */
-    boolean check(boolean isPromoted) {
-        boolean copies = log.state().mode() == MirrorState.Mode.COPYING;
-        if (log.history().isAmbiguous() || (!copies && !log.isIntact())) {
-            return false;
-        }
-        if (copies) {
+record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset, MissingRecords missing) {
+    void check(boolean isPromoted) {
+        if (log.copies()) {
             checkCaughtUp();
-            return true;
+            return;
         }
         checkCopiedPart();
         if (isPromoted) {
@@ -35,7 +31,6 @@ record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset) {
         if (log.wasSwitched()) {
             checkOnce();
         }
-        return true;
     }
 
     private void checkCaughtUp() {
@@ -61,7 +56,7 @@ record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset) {
         List<RecordMark> there =
                 SourceHistory.visible(last).stream().filter(isJudged).toList();
         for (RecordMark record : kept(there)) {
-            if (lacks(record) && !log.mayBeCompactedAway(record)) {
+            if (lacks(record) && !log.mayBeCompactedAway(record) && !missing.isTakenByDisaster(record)) {
                 throw MirrorRule.M1.violation(log.partition() + " has copied up to " + end + ", and lacks " + record);
             }
         }
@@ -77,7 +72,10 @@ record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset) {
 
     private void checkPromoted() {
         SourceHistory history = log.history();
-        Predicate<RecordMark> isExcused = mayBeCompactedForLost(history.last()).or(this::hasTwoOutcomes);
+        Predicate<RecordMark> isExcused = mayBeCompactedForLost(history.last())
+                .or(this::hasTwoOutcomes)
+                .or(missing::isTakenByDisaster)
+                .or(missing::hasLostItsCommit);
         for (RecordMark record : kept(SourceHistory.visible(history.last()))) {
             if (record.offset() >= history.startOffset() && lacks(record) && !isExcused.test(record)) {
                 throw MirrorRule.M3.violation("the promoted " + log.partition() + " lacks " + record);
@@ -93,12 +91,14 @@ record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset) {
     private Predicate<RecordMark> mayBeCompactedForLost(SourceHistory.@Nullable Batch last) {
         SortedSet<String> keys =
                 log.isCompacted() && log.history().hasLost() ? log.history().keysOutside(last) : new TreeSet<>();
-        return record -> keys.contains(String.valueOf(record.key()));
+        return record -> log.excuses(Excuse.LOST_AT_SOURCE, keys.contains(String.valueOf(record.key())));
     }
 
     /** The source has lost its transaction's marker, and then written the other one. Markers pass a fence. */
     private boolean hasTwoOutcomes(RecordMark record) {
-        return log.history().holding(record).stream().anyMatch(batch -> batch.wasAborted && batch.wasCommitted);
+        return log.excuses(
+                Excuse.LOST_AT_SOURCE,
+                log.history().holding(record).stream().anyMatch(batch -> batch.wasAborted && batch.wasCommitted));
     }
 
     private void checkOnce() {

@@ -10,6 +10,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.mirror.SourceHistory.Batch;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One partition that is or was a mirror: its replicas are checked against the source's history after each event (M1, M2, M6, M7). */
@@ -53,6 +55,20 @@ final class CopiedLog {
         this.counts = counts;
     }
 
+    SimCluster cluster() {
+        return cluster;
+    }
+
+    /** Uses the excuse if its cause is there, and returns whether it is. */
+    boolean excuses(Excuse excuse, boolean hasCause) {
+        return counts.excuses().useIf(excuse, hasCause);
+    }
+
+    /** Whether the source's topic was created anew without an id, for a check that then gives way. */
+    boolean excusesAmbiguity() {
+        return excuses(Excuse.SOURCE_WITHOUT_IDS, history.isAmbiguous());
+    }
+
     TopicPartition partition() {
         return partition;
     }
@@ -68,6 +84,10 @@ final class CopiedLog {
     /** As ZooKeeper last had it. */
     MirrorState state() {
         return last;
+    }
+
+    boolean copies() {
+        return last.mode() == MirrorState.Mode.COPYING;
     }
 
     /** Empty unless the broker that ZooKeeper names leads. */
@@ -103,6 +123,17 @@ final class CopiedLog {
                 .flatMap(history::original);
     }
 
+    /** The operator asks to truncate it there. */
+    void onResetAsked(long offset) {
+        lowestReset = Math.min(lowestReset, offset);
+    }
+
+    /** Whether a copied batch that reaches that position was ever committed here. */
+    boolean hasCopiedUpTo(long position) {
+        return cluster.checks().committed(partition, 0).stream()
+                .anyMatch(batch -> !isOwn(batch.epoch()) && batch.lastOffset() + 1 >= position);
+    }
+
     /** Whether neither cluster has lost anything in front of that position, so that its consumer must be able to go on. */
     boolean isSoundPosition(long position) {
         return position <= lowestReset && isIntact() && !history.hasLostBelow(position);
@@ -115,10 +146,20 @@ final class CopiedLog {
 
     /** Whether a record with that key was committed after the switch. */
     boolean isWrittenHere(@Nullable String key) {
+        return ownRecords().stream().anyMatch(record -> Objects.equals(record.key(), key));
+    }
+
+    /** All that was ever committed after the switch. */
+    List<RecordMark> ownRecords() {
         return cluster.checks().committed(partition, 0).stream()
                 .filter(batch -> isOwn(batch.epoch()))
                 .flatMap(batch -> batch.records().stream())
-                .anyMatch(record -> Objects.equals(record.key(), key));
+                .toList();
+    }
+
+    /** All that was ever committed here. */
+    Stream<RecordMark> committedRecords() {
+        return cluster.checks().committed(partition, 0).stream().flatMap(batch -> batch.records().stream());
     }
 
     /** The records below it may be deleted here. */
@@ -128,13 +169,14 @@ final class CopiedLog {
 
     /** Whether a replica may lack that copied record, although no later one of its key is in its log. */
     boolean mayBeCompactedAway(RecordMark record) {
-        return history.holding(record).stream().anyMatch(batch -> batch.compacted.contains(record.offset()));
+        return excuses(
+                Excuse.COMPACTED_AT_SOURCE,
+                history.holding(record).stream().anyMatch(batch -> batch.compacted.contains(record.offset())));
     }
 
     /** Whether the record is a tombstone, or one of its key was committed after it. */
     boolean isDeleted(RecordMark record) {
-        return cluster.checks().committed(partition, 0).stream()
-                .flatMap(batch -> batch.records().stream())
+        return committedRecords()
                 .anyMatch(later -> later.value() == null
                         && later.offset() >= record.offset()
                         && Objects.equals(later.key(), record.key()));
@@ -164,9 +206,6 @@ final class CopiedLog {
         boolean isNews = state.mode() != last.mode();
         counts.addIf(state.startOffset() > last.startOffset(), MirrorCoverage.RESTARTS);
         counts.addIf(isNews && state.mode() == MirrorState.Mode.RESETTING, MirrorCoverage.TRUNCATIONS);
-        if (state.mode() == MirrorState.Mode.RESETTING) {
-            lowestReset = Math.min(lowestReset, state.resetOffset());
-        }
         last = state;
         if (state.isSwitched()) {
             firstOwnEpoch = Math.min(firstOwnEpoch, state.firstOwnEpoch());
@@ -252,19 +291,21 @@ final class CopiedLog {
         for (; each != null && each.mark.lastOffset() >= from; each = each.previous) {
             for (RecordMark record : each.mark.records()) {
                 BatchMark held = leader.at(record.offset());
-                boolean isOwed =
-                        record.offset() >= Math.max(from, copiedFrom) && !each.compacted.contains(record.offset());
-                if (isOwed && !history.isAmbiguous() && (held == null || held.recordAt(record.offset()) == null)) {
+                boolean isSkipped = record.offset() >= Math.max(from, copiedFrom)
+                        && (held == null || held.recordAt(record.offset()) == null);
+                if (isSkipped
+                        && !excuses(Excuse.COMPACTED_AT_SOURCE, each.compacted.contains(record.offset()))
+                        && !excusesAmbiguity()) {
                     throw MirrorRule.M1.violation(who(leader) + " has skipped " + record);
                 }
             }
         }
         // Nobody can compare records that the source has deleted, or tell topics without ids apart.
-        boolean isComparable = before != null
-                && before.lastOffset() >= history.startOffset()
+        if (before != null
+                && (each == null || !each.isOriginalOf(before))
                 && before.lastOffset() >= leader.startOffset()
-                && !history.isAmbiguous();
-        if (before != null && isComparable && (each == null || !each.isOriginalOf(before))) {
+                && !excuses(Excuse.TRIMMED_AT_SOURCE, before.lastOffset() < history.startOffset())
+                && !excusesAmbiguity()) {
             throw MirrorRule.M1.violation(who(leader) + " appends " + original.mark.text() + " to " + before.text()
                     + ", which the source had lost when it wrote that");
         }

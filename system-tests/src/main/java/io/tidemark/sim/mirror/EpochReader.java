@@ -17,10 +17,12 @@ import io.tidemark.sim.check.AbortedList;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.excuse.Excuse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,7 @@ final class EpochReader {
     private final SourceCluster brokers;
     private final List<RecordMark> read = new ArrayList<>();
     private BooleanSupplier mayJump = () -> false;
+    private Optional<ClientHistory.Reader> recorded = Optional.empty();
 
     /** The time to look up if the offset is -1. */
     private long reset = OffsetQueries.EARLIEST;
@@ -82,7 +85,8 @@ final class EpochReader {
      *
      * @param areEpochsTrue whether the mirror was told the truth about the epochs of its gaps
      */
-    void startJumping(BooleanSupplier areEpochsTrue) {
+    void startJumping(BooleanSupplier areEpochsTrue, ClientHistory history) {
+        recorded = Optional.of(history.newReader(log, isolation));
         mayJump = () -> areEpochsTrue.getAsBoolean() && threads.randomness().oneIn(SEEK_ONE_IN);
         start();
     }
@@ -163,13 +167,13 @@ final class EpochReader {
     }
 
     private void onBeyondEnd(long position, String what) {
-        if (!isCutOffBySwitch()) {
+        if (!isCutOffBySwitch(position)) {
             checks.onFall(position, what);
         }
     }
 
-    private boolean isCutOffBySwitch() {
-        return wasAhead && log.wasSwitched();
+    private boolean isCutOffBySwitch(long position) {
+        return log.excuses(Excuse.UNCOPIED_AT_FAILOVER, wasAhead && log.wasSwitched() && !log.hasCopiedUpTo(position));
     }
 
     private void fetch(SourceConnection leader, int leaderEpoch) {
@@ -212,6 +216,7 @@ final class EpochReader {
             visible.forEach(checks::checkVisible);
         }
         read.addAll(visible);
+        recorded.ifPresent(reader -> reader.onPoll(visible));
         for (BatchMark batch : batches) {
             if (batch.epoch() < epoch) {
                 checks.onFall(offset, "has epoch " + epoch + ", and gets a batch of epoch " + batch.epoch());
@@ -256,6 +261,7 @@ final class EpochReader {
         validatedIn = -1;
         wasAhead = false;
         read.clear();
+        recorded.ifPresent(ClientHistory.Reader::onSeek);
     }
 
     private void retry() {

@@ -1,6 +1,7 @@
 package io.tidemark.sim.mirror;
 
 import io.tidemark.model.mirror.MirrorStatus;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.mirror.kafka.KafkaModel;
 import java.time.Duration;
 import java.util.List;
@@ -60,15 +61,14 @@ final class LagCheck {
                     && fresh != null
                     && old.leaderEpoch() == fresh.leaderEpoch()
                     && !old.equals(fresh)
-                    && fresh.status().lagOffsets() == 0
-                    && !link.wasMisled()
-                    && !log.history().hasLost()) {
-                judge(number, fresh.status());
+                    && fresh.status().lagOffsets() == 0) {
+                judge(log, fresh.status());
             }
         }
     }
 
-    private void judge(int number, MirrorStatus status) {
+    private void judge(CopiedLog log, MirrorStatus status) {
+        int number = log.partition().partition();
         link.counts().add(MirrorCoverage.CLAIMS);
         Map.Entry<Long, List<Long>> then =
                 ends.floorEntry(lookedNs - status.age().toNanos());
@@ -77,7 +77,8 @@ final class LagCheck {
                         .mapToLong(each -> number < each.size() ? each.get(number) : 0)
                         .min()
                         .orElse(0);
-        if (status.highWatermark() < lowest) {
+        if (status.highWatermark() < lowest
+                && !log.excuses(Excuse.MISLED_STATUS, link.wasMisled() || log.history().hasLost())) {
             throw MirrorRule.M8.violation(
                     "the source has had offsets up to " + lowest + " for longer than the age of " + status);
         }

@@ -12,6 +12,7 @@ import io.tidemark.server.mirror.MirrorFeature;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.excuse.Excuse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,18 +28,20 @@ final class Link {
     private final KafkaNetwork clients;
     private final boolean isCompacted;
     private final Counts counts;
+    private final ClientHistory clientHistory;
     private final List<CopiedLog> logs = new ArrayList<>();
     private boolean expiresTombstones;
     private boolean wasMisled;
     private boolean isOver;
 
     /** @param clients leads to the cluster */
-    Link(SimCluster cluster, Source source, KafkaNetwork clients, boolean isCompacted, Counts counts) {
+    Link(SimCluster cluster, Source source, KafkaNetwork clients, boolean isCompacted, Counts counts, ClientHistory clientHistory) {
         this.cluster = cluster;
         this.source = source;
         this.clients = clients;
         this.isCompacted = isCompacted;
         this.counts = counts;
+        this.clientHistory = clientHistory;
         cluster.world().afterEach(this::afterEvent);
         cluster.checks().compactedElsewhere(this::mayBeGone);
     }
@@ -48,7 +51,8 @@ final class Link {
             return false;
         }
         CopiedLog log = logs.get(partition.partition());
-        return log.mayBeCompactedAway(record) || (expiresTombstones && log.isDeleted(record));
+        return log.mayBeCompactedAway(record) 
+                || log.excuses(Excuse.EXPIRED_TOMBSTONES, expiresTombstones && log.isDeleted(record));
     }
 
     /** The topic's {@code delete.retention.ms} is shorter than the run. */
@@ -70,6 +74,10 @@ final class Link {
 
     Counts counts() {
         return counts;
+    }
+
+    ClientHistory clientHistory() {
+        return clientHistory;
     }
 
     /** By partition. */
@@ -144,7 +152,7 @@ final class Link {
     }
 
     private void checkStop(CopiedLog log, String reason) {
-        if (StopCause.of(this, log, reason).isEmpty()) {
+        if (!log.excuses(Excuse.STOPPED_MIRROR, StopCause.of(this, log, reason).isPresent())) {
             throw MirrorRule.M8.violation(log.partition() + " is stopped without a cause: " + reason);
         }
     }
@@ -173,7 +181,7 @@ final class Link {
         Optional<MirrorStatus> status = status(leader);
         SourceHistory history = log.history();
         boolean isLevel = leader.view().highWatermark() == history.endOffset()
-                && (leader.tier().logStartOffset() == history.startOffset() || history.isAmbiguous());
+                && (leader.tier().logStartOffset() == history.startOffset() || log.excusesAmbiguity());
         return isLevel
                         && status.filter(each -> each.state() == MirrorStatus.State.COPYING && each.lagOffsets() == 0)
                                 .isPresent()
@@ -191,7 +199,20 @@ final class Link {
                 .findFirst();
     }
 
-    /** Reads each partition, and compares it with the source. To be called when all is settled; lets time pass. */
+    private void judge(CopiedLog log, List<RecordMark> finalRead, long stableOffset, boolean isPromoted) {
+        MissingRecords missing = new MissingRecords(log, stableOffset, isPromoted);
+        clientHistory.judge(missing, finalRead, counts);
+        if (log.excusesAmbiguity()) {
+            return;
+        }
+        new Comparison(log, finalRead, stableOffset, missing).check(isPromoted);
+        if (isCompacted) {
+            new RevivedKeys(log, missing).check();
+        }
+        counts.add(MirrorCoverage.COMPARISONS);
+    }
+
+    /** Reads each partition, and judges it by its clients' history and by the source. To be called when all is settled; lets time pass. */
     void compare(boolean isPromoted) {
         for (CopiedLog log : logs) {
             PartitionView view = log.leader().orElseThrow().view();
@@ -215,7 +236,7 @@ final class Link {
                     () -> Optional.of("the last reader of " + log.partition() + " stays at " + reader.position())
                             .filter(problem -> reader.position() < stable));
             reader.stop();
-            counts.addIf(new Comparison(log, reader.read(), stable).check(isPromoted), MirrorCoverage.COMPARISONS);
+            judge(log, reader.read(), stable, isPromoted);
         }
     }
 

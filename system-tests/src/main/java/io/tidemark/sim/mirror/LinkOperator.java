@@ -19,6 +19,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.plan.MirrorFault;
+import io.tidemark.sim.plan.MirrorFault.Action;
 import io.tidemark.wire.v1.SyncLinkRequest;
 import io.tidemark.wire.v1.SyncLinkResponse;
 import java.time.Duration;
@@ -169,7 +170,7 @@ final class LinkOperator {
         Optional<MirrorChange> change = nextChange();
         if (change.isPresent()) {
             repairsLeft -= change.equals(repair()) ? 1 : 0;
-            controller.ask(change.get());
+            ask(change.get());
         } else if (delayed != null) {
             if (delayed.tick()) {
                 delayed = null;
@@ -187,6 +188,19 @@ final class LinkOperator {
         }
     }
 
+    /** Asks once. The checks learn of a truncation from here, and not from what the cluster makes of it. */
+    void ask(MirrorChange change) {
+        if (change instanceof MirrorChange.Truncate truncate) {
+            truncate.offsets().forEach((number, offset) -> link.logs().get(number).onResetAsked(offset));
+        }
+        controller.ask(change);
+    }
+
+    /** From now on a mirror that stops stays so. */
+    void endRepairs() {
+        repairsLeft = 0;
+    }
+
     private void onSynced(SyncLinkResponse response) {
         hasSynced = response.getUnfinished().isEmpty();
         isRefused = hasSynced && response.getUnprotectedCount() > 0;
@@ -194,7 +208,7 @@ final class LinkOperator {
     }
 
     /** A plan can leave a broker drained, and a new partition then finds too few. */
-    private void undrain() {
+    void undrain() {
         cluster.hosts().values().stream()
                 .map(SimHost::process)
                 .filter(Objects::nonNull)
@@ -320,7 +334,7 @@ final class LinkOperator {
             MirrorChange.Switch change = new MirrorChange.Switch(LINK, TOPICS, false, Proof.leaderEpochs(mirrors));
             if (delaysSwitch) {
                 delaysSwitch = false;
-                delayed = new DelayedSwitch(change, controller, source);
+                delayed = new DelayedSwitch(change, controller, link);
             } else {
                 controller.ask(change);
             }

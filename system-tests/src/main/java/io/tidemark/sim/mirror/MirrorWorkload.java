@@ -10,6 +10,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimLinks;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.client.ClientSite;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.mirror.MovingProducer.Kind;
 import io.tidemark.sim.mirror.kafka.KafkaModel;
 import io.tidemark.sim.plan.MirrorFault;
@@ -56,7 +57,8 @@ public final class MirrorWorkload {
     private final Optional<TierWorkload> tiers;
     private final boolean isCompacted;
     private final boolean hasGroup;
-    private final Counts counts = new Counts();
+    private final Counts counts;
+    private final ClientHistory history = new ClientHistory();
     private final KafkaNetwork clients;
     private final ClusterWrites writes;
     private final Source source;
@@ -72,21 +74,21 @@ public final class MirrorWorkload {
     private Supplier<Writable> target;
 
     private boolean hasWrongOffsets;
+    private boolean isHistoryJudged;
 
     /** For a cluster whose brokers have not started yet. */
     public MirrorWorkload(SimCluster cluster, SimPlan whole, Optional<TierWorkload> tiers) {
         this.cluster = cluster;
         this.plan = whole.mirroring().orElseThrow();
         this.tiers = tiers;
+        this.counts = new Counts(cluster.checks().excuses());
         this.isCompacted = whole.shape().logs().cleanup().compacts();
-        this.hasGroup = whole.faults().stream()
-                .anyMatch(timed -> timed.fault() instanceof MirrorFault.OfLink request
-                        && request.action() == MirrorFault.Action.MOVE_GROUP);
+        this.hasGroup = MirrorFault.Action.MOVE_GROUP.isIn(whole);
         this.clients = ClusterPeer.networkTo(cluster, cluster.world().part("clients"));
         this.writes = new ClusterWrites(cluster, isCompacted, counts);
         SimWorld there = cluster.world().part("source");
         this.source = plan.origin() == MirrorPlan.Origin.TIDEMARK ? secondCluster(there) : new KafkaModel(there, plan);
-        this.link = new Link(cluster, source, clients, isCompacted, counts);
+        this.link = new Link(cluster, source, clients, isCompacted, counts, history);
         this.operator = new LinkOperator(link, plan.repairs());
         this.target = () -> link.wasSwitched() ? writes : source.writes();
         connect(cluster, source.network());
@@ -161,7 +163,8 @@ public final class MirrorWorkload {
                 cluster.world(),
                 new MovingProducer.Settings(name, kind, partition, isCompacted),
                 () -> target.get(),
-                id -> {}));
+                id -> {},
+                history));
     }
 
     private void add(MovingProducer producer) {
@@ -175,16 +178,17 @@ public final class MirrorWorkload {
                 cluster.world(),
                 new MovingProducer.Settings("e", Kind.IDEMPOTENT, 0, false),
                 () -> link.wasSwitched() ? target.get() : writes,
-                this::checkNewId));
+                this::checkNewId,
+                history));
         CopiedLog first = link.logs().get(0);
         for (Isolation isolation : Isolation.values()) {
             int id = FIRST_READER + readerStops.size();
             EpochReader reader = new EpochReader(
                     new ProcessThreads(cluster.world(), id, "client/" + id), clients, first, isolation, counts);
-            reader.startJumping(() -> !hasWrongOffsets);
+            reader.startJumping(() -> !first.excuses(Excuse.WRONG_OFFSET, hasWrongOffsets), history);
             readerStops.add(reader::stop);
         }
-        NativeReader reader = new NativeReader(site, first);
+        NativeReader reader = new NativeReader(site, first, history);
         reader.start();
         readerStops.add(reader::stop);
     }
@@ -273,10 +277,28 @@ public final class MirrorWorkload {
         if (!needsOperator.getAsBoolean()) {
             group.ifPresent(MovingGroup::finish);
             link.compare(operator.hasPromoted());
+            isHistoryJudged = true;
+            counts.excuses().useIf(Excuse.NO_SWITCH, operator.cutsOver() && !link.wasSwitched());
+            playFinale();
             operator.stop();
             if (link.wasSwitched() && source instanceof ClusterSource second) {
                 goBack(second);
             }
+        }
+    }
+
+    /** Whether {@link #finish} has judged the clients' history of every partition. */
+    public boolean isHistoryJudged() {
+        return isHistoryJudged;
+    }
+
+    private void playFinale() {
+        if (source instanceof KafkaModel model
+                && !isCompacted
+                && tiers.isEmpty()
+                && !operator.cutsOver()
+                && link.logs().stream().allMatch(log -> log.copies() && !log.history().isAmbiguous())) {
+            new LinkFinale(link, operator, model, clients).play();
         }
     }
 
@@ -302,14 +324,14 @@ public final class MirrorWorkload {
                 .allMatch(log -> log.isIntact() && !log.isOwn(log.state().firstOwnEpoch() - 1));
         Optional<MirrorChange.Reverse> reverse =
                 isReversible ? new WayBack(old, taker).plan(isCompacted) : Optional.empty();
-        if (reverse.isEmpty()) {
+        if (counts.excuses().useIf(Excuse.NO_WAY_BACK, reverse.isEmpty())) {
             return;
         }
         counts.add(MirrorCoverage.REVERSALS);
         link.end();
         old.end();
         taker.takeOver(link.logs());
-        Link back = new Link(old.cluster(), taker, old.network(), isCompacted, counts);
+        Link back = new Link(old.cluster(), taker, old.network(), isCompacted, counts, history);
         LinkOperator returning = new LinkOperator(back, false);
         target = () -> back.wasSwitched() ? old.writes() : writes;
         returning.startReversed(reverse.get(), new TreeMap<>());

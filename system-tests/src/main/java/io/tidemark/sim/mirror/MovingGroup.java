@@ -16,6 +16,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.ReplicaMirror;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.mirror.SourceGroup.Commit;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
 final class MovingGroup {
     private static final int ID = 560;
     private static final Duration TIMEOUT = Duration.ofMillis(700);
+    private static final Duration USUAL_MOVE = Duration.ofSeconds(2);
     private static final int LONGEST_PAUSE_MS = 120;
     private static final int LAST_WITH_NAMES = 9;
     private static final int NEVER_JOINS_ONE_IN = 3;
@@ -100,7 +102,7 @@ final class MovingGroup {
     /** To be called when the link has settled. The group has to have moved, unless its mirror cannot reach its offset. */
     void finish() {
         isResting = false;
-        if (phase != Phase.WATCHING && !isOffsetOutOfReach()) {
+        if (phase != Phase.WATCHING && !staysForACause()) {
             MirrorRule.M5.await(
                     cluster,
                     () -> Optional.of("the group stays in the phase " + phase)
@@ -109,6 +111,11 @@ final class MovingGroup {
         }
         threads.die();
         cluster.await("the replicas are at rest", cluster.checks()::isAtRest, MirrorWorkload.STARTED);
+    }
+
+    private boolean staysForACause() {
+        boolean stays = isOffsetOutOfReach() && !cluster.world().runUntil(() -> phase == Phase.COMMITTED, USUAL_MOVE);
+        return counts.excuses().useIf(Excuse.OFFSET_OUT_OF_REACH, stays);
     }
 
     private boolean isOffsetOutOfReach() {
@@ -224,18 +231,19 @@ final class MovingGroup {
         }
         if (asked == Phase.RESUMING) {
             phase = Phase.LEAVING;
-            if (areOffsetsKept()
-                    && !operator.mayHaveFailedOver()
-                    && link.logs()
-                            .get(0)
-                            .isSoundPosition(atSource.committed().orElseThrow().offset())) {
-                checkResumes(offset);
-            }
+            checkResumes(offset);
         }
     }
 
     private boolean areOffsetsKept() {
-        return cluster.checks().isIntact(SimCluster.offsetsOf(SourceGroup.NAME));
+        return !cluster.checks().excusesLoss(SimCluster.offsetsOf(SourceGroup.NAME), Excuse.LOST_COPIED_OFFSETS);
+    }
+
+    private boolean mayResumeElsewhere(long offsetAtSource) {
+        CopiedLog log = link.logs().get(0);
+        return log.excuses(Excuse.MOVED_BY_FAILOVER, operator.mayHaveFailedOver())
+                || log.excuses(Excuse.OFFSET_OUT_OF_REACH, !log.isSoundPosition(offsetAtSource))
+                || !areOffsetsKept();
     }
 
     /** An offset that was lowered has no epoch. */
@@ -251,9 +259,10 @@ final class MovingGroup {
     }
 
     private void checkResumes(long offset) {
-        counts.add(MirrorCoverage.MOVED_GROUPS);
         long last = atSource.committed().orElseThrow().offset();
-        if (atSource.hasMember() || offset != last) {
+        if (!atSource.hasMember() && offset == last) {
+            counts.add(MirrorCoverage.MOVED_GROUPS);
+        } else if (!mayResumeElsewhere(last)) {
             throw MirrorRule.M5.violation("a member resumes here at " + offset + ", and the group is at " + last
                     + " at the source" + (atSource.hasMember() ? ", where it still has a member" : ""));
         }

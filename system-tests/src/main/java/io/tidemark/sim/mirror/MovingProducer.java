@@ -27,6 +27,8 @@ final class MovingProducer {
     private final Supplier<Writable> cluster;
     private final LongConsumer onNewId;
     private final SeededRandomness random;
+    private final ClientHistory history;
+    private ClientHistory.Writer writer;
     private ProducerStamp next = ProducerStamp.NONE;
     private @Nullable ProducedBatch pending;
     private int written;
@@ -47,11 +49,13 @@ final class MovingProducer {
     /** @param name begins its values */
     record Settings(String name, Kind kind, int partition, boolean sendsTombstones) {}
 
-    MovingProducer(SimWorld world, Settings settings, Supplier<Writable> cluster, LongConsumer onNewId) {
+    MovingProducer(SimWorld world, Settings settings, Supplier<Writable> cluster, LongConsumer onNewId, ClientHistory history) {
         this.world = world;
         this.settings = settings;
         this.cluster = cluster;
         this.onNewId = onNewId;
+        this.history = history;
+        this.writer = history.newWriter(settings.partition, settings.kind == Kind.PLAIN ? Acks.LEADER : Acks.ALL);
         this.random = world.fork("producer/" + settings.name);
     }
 
@@ -101,11 +105,7 @@ final class MovingProducer {
             target.newProducerId(this::onId);
         } else {
             ProducedBatch batch = pending == null ? draw() : pending;
-            target.produce(
-                    settings.partition,
-                    batch,
-                    settings.kind == Kind.PLAIN ? Acks.LEADER : Acks.ALL,
-                    outcome -> onOutcome(batch, outcome));
+            writer.produce(target, batch, outcome -> onOutcome(batch, outcome));
         }
     }
 
@@ -114,10 +114,9 @@ final class MovingProducer {
             isRunning = false;
             return;
         }
-        target.produce(
-                settings.partition,
+        writer.produce(
+                target,
                 ProducedBatch.marker(false, next, world.clock().wallMs()),
-                Acks.ALL,
                 outcome -> {
                     isRunning = outcome != Outcome.ACKNOWLEDGED;
                     if (isRunning) {
@@ -129,6 +128,7 @@ final class MovingProducer {
     private void onId(OptionalLong id) {
         id.ifPresent(found -> {
             onNewId.accept(found);
+            writer = history.newWriter(settings.partition, Acks.ALL);
             next = new ProducerStamp(found, (short) 0, 0);
         });
         pause();

@@ -3,7 +3,6 @@ package io.tidemark.sim.mirror;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
-import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.LogTruncatedException;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
@@ -13,6 +12,7 @@ import io.tidemark.sim.client.ClientLife;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.client.SimClientTransport;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,12 +27,15 @@ final class NativeReader {
     private final ClientLife life;
     private final boolean readsCommitted;
     private final Consumer consumer;
+    private final ClientHistory.Reader recorded;
 
-    NativeReader(ClientSite site, CopiedLog log) {
+    NativeReader(ClientSite site, CopiedLog log, ClientHistory history) {
         this.log = log;
         this.checks = new ReadChecks(log);
         this.life = new ClientLife(site, ID, 1);
         this.readsCommitted = life.threads().randomness().oneIn(2);
+        Isolation isolation = readsCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+        this.recorded = history.newReader(log, isolation);
         ConsumerConfig config = new ConsumerConfig(
                         site.bootstrap(),
                         ConsumerConfig.OnOutOfRange.EARLIEST,
@@ -40,7 +43,7 @@ final class NativeReader {
                         MAX_BYTES,
                         Duration.ofMillis(250),
                         Duration.ofSeconds(1))
-                .withIsolation(readsCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED)
+                .withIsolation(isolation)
                 .withRack(site.racks().of(ID));
         this.consumer = new Consumer(config, life.runtime(), new SimClientTransport(site, life.threads()), () -> {});
     }
@@ -56,21 +59,28 @@ final class NativeReader {
         life.die();
     }
 
+    private void rewind() {
+        consumer.seek(log.partition(), 0);
+        recorded.onSeek();
+    }
+
     private void poll() {
         try {
-            for (ConsumerRecord record : consumer.poll(Duration.ZERO)) {
-                if (readsCommitted) {
-                    checks.checkVisible(new RecordMark(
+            List<RecordMark> records = consumer.poll(Duration.ZERO).stream()
+                    .map(record -> new RecordMark(
                             record.offset(),
                             LogContents.text(record.record().key()),
-                            LogContents.text(record.record().value())));
-                }
+                            LogContents.text(record.record().value())))
+                    .toList();
+            if (readsCommitted) {
+                records.forEach(checks::checkVisible);
             }
+            recorded.onPoll(records);
         } catch (LogTruncatedException e) {
             checks.onFall(consumer.position(log.partition()), "fails: " + e.getMessage());
-            consumer.seek(log.partition(), 0);
+            rewind();
         } catch (TidemarkException e) {
-            consumer.seek(log.partition(), 0);
+            rewind();
         }
         var unused = life.after(Duration.ofMillis(life.threads().randomness().nextInt(LONGEST_PAUSE_MS)), this::poll);
     }

@@ -45,6 +45,11 @@ public record ProducedBatch(
         return new ProducedBatch(kind, stamp, timestampMs, records.size() - 1, records, -1);
     }
 
+    /** One record of a producer without idempotence, with that text as its key and its value. */
+    public static ProducedBatch single(String text, long timestampMs) {
+        return of(Kind.PLAIN, ProducerStamp.NONE, timestampMs, List.of(new RecordMark(0, text, text)));
+    }
+
     /** As Kafka writes it: without a number. */
     public static ProducedBatch marker(boolean commits, ProducerStamp producer, long timestampMs) {
         RecordMark record = new RecordMark(0, "\0\0\0" + (commits ? "\1" : "\0"), "\0\0\0\0\0\0");

@@ -29,6 +29,7 @@ public final class SourceHistory {
     private @Nullable Batch last;
     private long lowestLost = Long.MAX_VALUE;
     private boolean wasDeleted;
+    private long deletedEnd;
 
     /** One of the topics that have had the name. */
     private static final class Life {
@@ -56,6 +57,9 @@ public final class SourceHistory {
 
         boolean wasAborted;
 
+        /** Those markers. */
+        final List<BatchMark> markers = new ArrayList<>();
+
         Batch(BatchMark mark, @Nullable Batch previous) {
             this.mark = mark;
             this.previous = previous;
@@ -68,6 +72,11 @@ public final class SourceHistory {
                     && mark.details().producerId() == copy.details().producerId()
                     && mark.details().timestampsMs().containsAll(copy.details().timestampsMs())
                     && mark.records().containsAll(copy.records());
+        }
+
+        /** Whether read_committed has ever been free to show it. */
+        boolean wasVisible() {
+            return mark.transaction() == null || wasCommitted;
         }
 
         boolean isMarker() {
@@ -90,18 +99,19 @@ public final class SourceHistory {
         TxnMarker marker =
                 mark.transaction() == null ? null : mark.transaction().marker();
         if (marker != null) {
-            decide(batch.previous, marker);
+            decide(batch, marker);
         }
     }
 
-    private static void decide(@Nullable Batch newest, TxnMarker marker) {
-        for (Batch each = newest; each != null; each = each.previous) {
+    private static void decide(Batch ending, TxnMarker marker) {
+        for (Batch each = ending.previous; each != null; each = each.previous) {
             if (each.mark.details().producerId() == marker.producer().id()) {
                 if (each.isMarker()) {
                     return;
                 }
                 each.wasCommitted |= marker.commit();
                 each.wasAborted |= !marker.commit();
+                each.markers.add(ending.mark);
             }
         }
     }
@@ -118,6 +128,7 @@ public final class SourceHistory {
     public void deleted() {
         lowestLost = 0;
         wasDeleted = true;
+        deletedEnd = all().mapToLong(batch -> batch.mark.lastOffset() + 1).max().orElse(0);
     }
 
     /** The source may delete the records below the offset. */
@@ -198,6 +209,11 @@ public final class SourceHistory {
         return lowestLost < position;
     }
 
+    /** No deleted topic of the name had a batch from this offset on. */
+    long deletedEnd() {
+        return deletedEnd;
+    }
+
     boolean wasDeleted() {
         return wasDeleted;
     }
@@ -216,7 +232,7 @@ public final class SourceHistory {
                 .forEach(batch -> batch.mark.records().stream()
                         .filter(record -> visible.contains(record)
                                 ? batch.wasAborted
-                                : batch.mark.transaction() == null || batch.wasCommitted)
+                                : batch.wasVisible())
                         .forEach(record -> keys.add(String.valueOf(record.key()))));
         return keys;
     }

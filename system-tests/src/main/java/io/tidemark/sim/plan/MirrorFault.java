@@ -35,7 +35,10 @@ public sealed interface MirrorFault extends SimFault {
         DAMAGE_OFFSET,
         /** Of a Kafka: a quota empties every response to a fetch. */
         QUOTA,
-        /** Of a Tidemark: a write that its broker has accepted reaches the log once this has ended and the topic is switched. */
+        /**
+         * Of a Tidemark: a write that its broker has accepted reaches the log once this has ended and the topic is switched. Of a Kafka: the
+         * last write before the next fence is replicated late.
+         */
         STALL;
 
         /** Whether it has a duration. */
@@ -62,6 +65,11 @@ public sealed interface MirrorFault extends SimFault {
         /** Whether it has a duration. */
         public boolean lasts() {
             return compareTo(MOVE_GROUP) <= 0;
+        }
+
+        public boolean isIn(SimPlan plan) {
+            return plan.faults().stream()
+                    .anyMatch(timed -> timed.fault() instanceof OfLink request && request.action() == this);
         }
     }
 

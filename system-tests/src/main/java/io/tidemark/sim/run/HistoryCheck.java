@@ -1,13 +1,9 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.checker.AnomalyKind;
-import io.tidemark.checker.CheckOptions;
-import io.tidemark.checker.Checker;
-import io.tidemark.checker.KindFindings;
-import io.tidemark.checker.Verdict;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.FinalDrain;
+import io.tidemark.sim.client.HistoryVerdict;
 import io.tidemark.sim.client.LostValues;
 import io.tidemark.sim.client.Workload;
 import java.time.Duration;
@@ -31,16 +27,6 @@ final class HistoryCheck {
                     ViolationName.WAITED + " for the last reader, stuck at " + drained.behind());
         }
 
-        Verdict verdict = Checker.check(lost.removeFrom(workload.history()), CheckOptions.STRICT);
-        // Faults may leave one short run without any success; that runs show enough is asked of their means.
-        verdict.found().stream()
-                .filter(KindFindings::isBad)
-                .filter(kind -> kind.kind() != AnomalyKind.NEVER_SUCCEEDED)
-                .findFirst()
-                .ifPresent(kind -> {
-                    throw new IllegalStateException(
-                            "history_" + kind.kind().label().replace('-', '_') + ": " + kind.badCount()
-                                    + " of them, such as " + kind.cases().get(0).facts());
-                });
+        HistoryVerdict.requireValid(lost.removeFrom(workload.history()));
     }
 }

@@ -222,6 +222,7 @@ public final class SimRun {
         striker.repairDamage();
         cluster.await("moves have left nothing behind", () -> needsOperator() || striker.areMovesDone(), LONGEST_DRAIN);
         mirror.finish(this::needsOperator);
+        isHistoryJudged = mirror.isHistoryJudged();
         if (!needsOperator()) {
             cluster.checks().compareReplicas();
             tiers.ifPresent(TierWorkload::finish);

@@ -221,7 +221,7 @@ final class MirrorFailuresTest {
         // While the mirror's fetch waits, the same broker loses two records, leads again, and commits three others.
         rig.source.reelect(3);
         for (String value : List.of("x", "y", "z")) {
-            rig.source.produce(0, rig.batch(Kind.PLAIN, ProducerStamp.NONE, value, value), Acks.LEADER, outcome -> {});
+            rig.source.produce(0, rig.batch(Kind.PLAIN, ProducerStamp.NONE, value, value), Acks.LEADER, reply -> {});
         }
 
         assertThat(rig.awaitStop()).contains("truncated");

@@ -45,15 +45,19 @@ final class MirrorRig {
     final KafkaModel source;
     final Link link;
     final LinkOperator operator;
-    final Counts counts = new Counts();
-    private final KafkaNetwork clients;
-    private final ClusterWrites writes;
+    final Counts counts;
+    final KafkaNetwork clients;
+    final ClusterWrites writes;
     private final SortedMap<String, String> configs = new TreeMap<>();
     private int readers;
     private int written;
 
     /** @param settings of the topic, as {@code key=value} */
     MirrorRig(Origin origin, int firstEpoch, String... settings) {
+        this(SafetyRules.ALL, origin, firstEpoch, settings);
+    }
+
+    MirrorRig(SafetyRules rules, Origin origin, int firstEpoch, String... settings) {
         configs.put("min.insync.replicas", "2");
         configs.put("segment.bytes", "1024");
         for (String setting : settings) {
@@ -63,15 +67,16 @@ final class MirrorRig {
         SimWorld world = new SimWorld(1, Trace.lastLines(60));
         ClusterShape shape =
                 ClusterShape.read(Words.ofLine("brokers 3 session 1s lag 2s").get(0));
-        SimSettings brokers = SimRun.settings(shape, SafetyRules.ALL);
+        SimSettings brokers = SimRun.settings(shape, rules);
         SimUpkeep upkeep = brokers.upkeep().withRetentionCheck(Duration.ofMillis(100));
         boolean cleans = configs.containsKey("min.cleanable.dirty.ratio");
         cluster = new SimCluster(
                 world, 3, brokers.withUpkeep(cleans ? upkeep.withCleanerBackoff(Duration.ofMillis(200)) : upkeep));
+        counts = new Counts(cluster.checks().excuses());
         source = new KafkaModel(world.part("source"), new MirrorPlan(origin, firstEpoch, 0, 1, 1, RETENTION_MS, false));
         clients = ClusterPeer.networkTo(cluster, world.part("clients"));
         writes = new ClusterWrites(cluster, isCompacted, counts);
-        link = new Link(cluster, source, clients, isCompacted, counts);
+        link = new Link(cluster, source, clients, isCompacted, counts, new ClientHistory());
         if (configs.containsKey("delete.retention.ms")) {
             link.expireTombstones();
         }
@@ -114,7 +119,7 @@ final class MirrorRig {
 
     void write(ProducedBatch batch) {
         long end = history().endOffset();
-        source.produce(0, batch, Acks.LEADER, outcome -> {});
+        source.produce(0, batch, Acks.LEADER, reply -> {});
         await("the source commits", () -> history().endOffset() > end);
     }
 
@@ -124,7 +129,7 @@ final class MirrorRig {
 
     /** One attempt. */
     Writable.Outcome writeHere(ProducedBatch batch) {
-        return call(done -> writes.produce(0, batch, Acks.ALL, done));
+        return this.<Writable.Reply>call(done -> writes.produce(0, batch, Acks.ALL, done)).outcome();
     }
 
     long newProducerId() {

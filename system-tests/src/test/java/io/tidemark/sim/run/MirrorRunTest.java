@@ -45,21 +45,21 @@ final class MirrorRunTest {
     @CsvSource({
         "SOURCE_HAS_LAST_EPOCH, CopiesTheSource, 14",
         "MIRROR_REFUSES_WRITES, OneWriter, 4",
-        "PROOF_NEEDS_LOG_END, PromotionKeepsAll, 223",
+        "PROOF_NEEDS_LOG_END, PromotionKeepsAll, 20",
         "SWITCH_ABORTS_COPIED, CopiedTransactions, 45",
         "OFFSET_WITHIN_MIRROR, CopiedOffsets, 11",
         "RESTART_AT_SOURCE_START, MirrorKeepsRecords, 7",
         "END_HAS_COPIED_EPOCH, NumbersStayApart, 1",
         "SOURCE_EPOCH_IS_PASSED, MirrorsSettle, 9",
         "FENCE_HOLDS_AT_APPEND, PromotionKeepsAll, 10",
-        "SWITCH_NEEDS_ITS_PROOF, PromotionKeepsAll, 285",
+        "SWITCH_NEEDS_ITS_PROOF, history_inconsistent_offsets, 12",
         "POSITION_AWAITS_COPY, NumbersStayApart, 1",
         "LAG_IS_CONFIRMED, MirrorsSettle, 33",
         "UNCOPIED_SETTING_BLOCKS, PromotionKeepsAll, 4",
         "UNCOPIED_SETTING_KEEPS_ALL, MirrorKeepsRecords, 8",
         "COPIED_EPOCH_STAYS_OPEN, NumbersStayApart, 1",
         "STOP_IS_CONFIRMED, MirrorsSettle, 14",
-        "FAILOVER_KEEPS_PRODUCERS, PromotionKeepsAll, 23",
+        "FAILOVER_KEEPS_PRODUCERS, history_duplicate, 23",
         "COMMITS_MOVE_GROUP, CopiedOffsets, 19"
     })
     void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {

@@ -263,6 +263,9 @@ final class KafkaBroker implements KafkaPeer {
             return new ListOffsetsMessages.PartitionResult(partition, error, -1, -1, -1);
         }
         KafkaLog log = topic.logs().get(partition);
+        if (asked.timestamp() == OffsetQueries.EARLIEST && partition == 0 && cluster.withholdsStart()) {
+            return new ListOffsetsMessages.PartitionResult(partition, KafkaError.OFFSET_NOT_AVAILABLE, -1, -1, -1);
+        }
         if (asked.timestamp() == OffsetQueries.EARLIEST) {
             return new ListOffsetsMessages.PartitionResult(
                     partition, error, -1, log.startOffset(), log.epochAt(log.startOffset()));

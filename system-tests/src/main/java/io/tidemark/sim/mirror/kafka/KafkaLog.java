@@ -111,6 +111,13 @@ final class KafkaLog {
         highWatermark = newHighWatermark;
     }
 
+    /** That broker leads the whole log, in an epoch that is not below the last. */
+    void lead(int newLeader, int newEpoch) {
+        epochs.values().removeIf(start -> start >= endOffset);
+        epochs.put(newEpoch, endOffset);
+        leader = newLeader;
+    }
+
     /** The offset may lie inside a batch. */
     void trim(long offset) {
         startOffset = Math.max(startOffset, offset);

@@ -1,5 +1,6 @@
 package io.tidemark.sim.mirror.kafka;
 
+import io.tidemark.client.net.Reply;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.FetchMessages;
@@ -35,6 +36,7 @@ public final class KafkaModel implements Source, Writable {
     private static final int BROKERS = 3;
     private static final int LONGEST_REPLICATION_MS = 25;
     private static final int ACK_LOST_ONE_IN = 5;
+    private static final int STALL_MS = 800;
     private static final int LONGEST_CLEANER_PAUSE_MS = 400;
     private static final long DEFAULT_RETENTION_MS = 86_400_000;
 
@@ -57,11 +59,13 @@ public final class KafkaModel implements Source, Writable {
     private boolean isCleaning;
     private boolean isFenced;
     private boolean withholdsOffsets;
+    private boolean withholdsStart;
+    private boolean stallsAtFence;
     private Optional<String> describedPolicy = Optional.of("delete");
     private FetchMessages.@Nullable Request firstFetch;
 
     /** A write with acks=all. */
-    private record Waiting(KafkaLog log, long nextOffset, Consumer<Outcome> callback) {}
+    private record Waiting(KafkaLog log, Stored stored, Consumer<Reply> callback) {}
 
     public KafkaModel(SimWorld world, MirrorPlan plan) {
         this.world = world;
@@ -75,7 +79,7 @@ public final class KafkaModel implements Source, Writable {
         return group;
     }
 
-    Origin origin() {
+    public Origin origin() {
         return plan.origin();
     }
 
@@ -149,19 +153,19 @@ public final class KafkaModel implements Source, Writable {
     }
 
     @Override
-    public void produce(int partition, ProducedBatch batch, Acks acks, Consumer<Outcome> callback) {
+    public void produce(int partition, ProducedBatch batch, Acks acks, Consumer<Reply> callback) {
         if (topic == null || (isFenced && !batch.isMarker())) {
-            callback.accept(Outcome.UNKNOWN);
+            callback.accept(Reply.UNKNOWN);
             return;
         }
         KafkaLog log = topic.logs().get(partition);
         Stored stored = duplicate(log, batch).orElseGet(() -> append(partition, log, batch));
         if (acks != Acks.ALL) {
-            callback.accept(Outcome.ACKNOWLEDGED);
+            callback.accept(new Reply(Outcome.ACKNOWLEDGED, stored.baseOffset()));
         } else if (random.oneIn(ACK_LOST_ONE_IN)) {
-            callback.accept(Outcome.UNKNOWN);
+            callback.accept(Reply.UNKNOWN);
         } else {
-            waiting.add(new Waiting(log, stored.nextOffset(), callback));
+            waiting.add(new Waiting(log, stored, callback));
         }
         replicateSoon();
     }
@@ -201,7 +205,7 @@ public final class KafkaModel implements Source, Writable {
                     .filter(stored -> stored.baseOffset() >= history.endOffset())
                     .forEach(stored -> history.committed(mark(stored)));
         }
-        respond(each -> each.log.highWatermark() >= each.nextOffset, Outcome.ACKNOWLEDGED);
+        respond(each -> each.log.highWatermark() >= each.stored.nextOffset(), Outcome.ACKNOWLEDGED);
         brokers.forEach(KafkaBroker::wake);
         if (isCompacted() && !isCleaning) {
             isCleaning = true;
@@ -212,7 +216,7 @@ public final class KafkaModel implements Source, Writable {
     private void respond(Predicate<Waiting> which, Outcome outcome) {
         List<Waiting> due = waiting.stream().filter(which).toList();
         waiting.removeAll(due);
-        due.forEach(each -> each.callback.accept(outcome));
+        due.forEach(each -> each.callback.accept(new Reply(outcome, each.stored.baseOffset())));
     }
 
     private boolean isCompacted() {
@@ -234,6 +238,11 @@ public final class KafkaModel implements Source, Writable {
 
     @Override
     public void fence() {
+        if (stallsAtFence) {
+            stallsAtFence = false;
+            after(STALL_MS, strike(MirrorFault.Trouble.LAG));
+            produce(0, ProducedBatch.single(STALLED, world.clock().wallMs()), Acks.LEADER, reply -> {});
+        }
         isFenced = true;
     }
 
@@ -281,6 +290,7 @@ public final class KafkaModel implements Source, Writable {
             return () -> quotas--;
         }
         if (trouble == MirrorFault.Trouble.STALL) {
+            stallsAtFence = true;
             return () -> {};
         }
         if (trouble == MirrorFault.Trouble.RECREATE) {
@@ -352,6 +362,29 @@ public final class KafkaModel implements Source, Writable {
 
     Optional<String> describedPolicy() {
         return describedPolicy;
+    }
+
+    /** The first partition's leader goes on in that later epoch. */
+    public void beginEpoch(int epoch) {
+        logs().get(0).lead(logs().get(0).leader(), epoch);
+        changed();
+    }
+
+    /** The topic is created anew. Its first partition has the leader, the epoch and the next offset of the old one. */
+    public void recreateAlike() {
+        KafkaLog old = logs().get(0);
+        strike(MirrorFault.Trouble.RECREATE).run();
+        logs().get(0).lead(old.leader(), old.epoch());
+        skipped = old.endOffset();
+    }
+
+    /** Whether it cannot tell its first partition's log start, as a tiered source without its store. */
+    public void withholdStart(boolean withholds) {
+        withholdsStart = withholds;
+    }
+
+    boolean withholdsStart() {
+        return withholdsStart;
     }
 
     /** Whether ListOffsets gives -1 without an error. */

@@ -1,0 +1,203 @@
+package io.tidemark.sim.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.model.Acks;
+import io.tidemark.model.Isolation;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.record.ProducerStamp;
+import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.check.Violation;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.plan.MirrorFault.Action;
+import io.tidemark.sim.plan.MirrorFault.Trouble;
+import io.tidemark.sim.plan.MirrorPlan.Origin;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Planted faults in fixed sequences, which no change of the mixes moves. Most strike after something that is excused. */
+final class MirrorChecksTest {
+    // Fails if: LinkFinale leaves out that step
+    @ParameterizedTest
+    @CsvSource({
+        "EPOCH_KEEPS_ITS_MARGIN, has the source's latest epoch",
+        "RESET_AWAITS_CONSUMERS, a running consumer gets NONE",
+        "REMOVED_POSITION_FAILS, a consumer that comes before the copy gets NONE",
+        "RESET_MOVES_OWN_OFFSETS, a group resumes at 7 after a reset to 6",
+        "COPY_NEEDS_NO_SOURCE_START, OFFSET_NOT_AVAILABLE",
+        "PAUSE_RECHECKS_TOPIC_ID, which the source had lost"
+    })
+    void shouldFindAPlantedFaultInTheFinale(SafetyRule waived, String words) {
+        MirrorRig rig = caughtUp(SafetyRules.without(waived));
+
+        assertThatThrownBy(() -> playFinale(rig)).isInstanceOf(Violation.class).hasMessageContaining(words);
+    }
+
+    // Fails if: MirrorReach.mayGrowTo() ignores removedBelow
+    @Test
+    void shouldPassTheFinale() {
+        MirrorRig rig = caughtUp(SafetyRules.ALL);
+
+        playFinale(rig);
+
+        assertThat(rig.readAll()).containsExactly("r0", "r1", "r2", "r3", "r4", "finale5", "finale6");
+    }
+
+    // Fails if: KafkaCleaner removes a marker although it keeps an empty batch of the transaction
+    @Test
+    void shouldPromoteAfterTheSourceHasEmptiedAnAbortedTransaction() {
+        MirrorRig rig = new MirrorRig(Origin.KAFKA_4, 0, "cleanup.policy=compact");
+        ProducerStamp producer = new ProducerStamp(7, (short) 0, 0);
+        rig.write(rig.batch(ProducedBatch.Kind.TRANSACTIONAL, producer, "k", "aborted"));
+        rig.write(ProducedBatch.marker(false, producer, rig.cluster.world().clock().wallMs()));
+        for (int pass = 0; pass < 3; pass++) {
+            rig.write(2);
+            rig.cluster.run(Duration.ofSeconds(1));
+        }
+        rig.createLink();
+
+        rig.switchBy(Action.PROMOTE);
+
+        assertThat(rig.readAll()).isEqualTo(MirrorRig.values(0, 6));
+    }
+
+    // Fails if: StopCause accepts any stop after a damaged response
+    @Test
+    void shouldNotExcuseAStopByOneDamagedResponse() {
+        MirrorRig rig = caughtUp(SafetyRules.without(SafetyRule.STOP_IS_CONFIRMED));
+        rig.link.misled();
+
+        assertThatThrownBy(() -> {
+                    // Not every wrong offset looks like a truncation.
+                    for (int attempt = 0; attempt < 100; attempt++) {
+                        rig.write(1);
+                        rig.moveLeader();
+                        var unused = rig.source.network().damage().damageOffset();
+                        rig.settle();
+                    }
+                })
+                .hasMessageContaining("is stopped without a cause");
+    }
+
+    // Fails if: Comparison skips a partition whose source has lost a record
+    @Test
+    void shouldCompareAPromotionAfterTheSourcesLoss() {
+        MirrorRig rig = afterLossAtSource(SafetyRules.without(SafetyRule.PROOF_NEEDS_LOG_END));
+        var unused = rig.source.strike(Trouble.STALL);
+        rig.switchBy(Action.PROMOTE);
+
+        assertThatThrownBy(() -> rig.link.compare(true)).hasMessageContainingAll("M3", "lacks", Writable.STALLED);
+    }
+
+    // Fails if: MissingRecords excuses what a promoted partition has not copied
+    @Test
+    void shouldFindALostRecordByTheHistoryAfterTheSourcesLoss() {
+        MirrorRig rig = afterLossAtSource(SafetyRules.without(SafetyRule.SWITCH_NEEDS_ITS_PROOF));
+        var unused = rig.operator.act(Action.DELAY_SWITCH);
+        rig.switchBy(Action.PROMOTE);
+        send(rig, rig.source, batch(rig, 3, "after the abort"));
+
+        assertThatThrownBy(() -> rig.link.compare(true)).hasMessageStartingWith("history_unseen");
+    }
+
+    // Fails if: a failed-over partition is not judged
+    @Test
+    void shouldFindADuplicateByTheHistoryAfterAFailover() {
+        MirrorRig rig = failedOver(SafetyRules.without(SafetyRule.FAILOVER_KEEPS_PRODUCERS));
+
+        assertThatThrownBy(() -> rig.link.compare(false)).hasMessageStartingWith("history_duplicate");
+    }
+
+    // Fails if: MissingRecords excuses a copied record of a failed-over partition
+    @Test
+    void shouldExcuseOnlyTheLostAndTheUncopiedRecord() {
+        MirrorRig rig = failedOver(SafetyRules.ALL);
+
+        rig.link.compare(false);
+
+        assertThat(rig.counts.all())
+                .containsEntry(MirrorCoverage.JUDGED_RECORDS, 2L)
+                .containsEntry(MirrorCoverage.EXCUSED_RECORDS, 2L);
+        assertThat(rig.counts.excuses().used()).containsOnly(Excuse.LOST_AT_SOURCE, Excuse.UNCOPIED_AT_FAILOVER);
+    }
+
+    // Fails if: ClientHistory.Reader takes every gap behind a loss at the source for a lost place
+    @Test
+    void shouldFindAConsumerThatSkipsInFrontOfALoss() {
+        MirrorRig rig = linked(SafetyRules.ALL);
+        for (int offset = 0; offset < 4; offset++) {
+            send(rig, rig.source, batch(rig, offset, "v" + offset));
+        }
+        rig.settle();
+        rig.source.reelect(3);
+        var unused = rig.awaitStop();
+        ClientHistory.Reader reader = rig.link.clientHistory().newReader(rig.log(), Isolation.READ_COMMITTED);
+        reader.onPoll(List.of(new RecordMark(0, "k", "v0")));
+        reader.onPoll(List.of(new RecordMark(2, "k", "v2")));
+
+        assertThatThrownBy(() -> rig.link.compare(false)).hasMessageStartingWith("history_poll_skip");
+    }
+
+    private static MirrorRig linked(SafetyRules rules) {
+        MirrorRig rig = new MirrorRig(rules, Origin.KAFKA_2_8, 0);
+        rig.createLink();
+        return rig;
+    }
+
+    private static MirrorRig caughtUp(SafetyRules rules) {
+        MirrorRig rig = linked(rules);
+        rig.write(5);
+        rig.settle();
+        return rig;
+    }
+
+    private static void playFinale(MirrorRig rig) {
+        new LinkFinale(rig.link, rig.operator, rig.source, rig.clients).play();
+    }
+
+    /** The source has lost its second record before it was copied. */
+    private static MirrorRig afterLossAtSource(SafetyRules rules) {
+        MirrorRig rig = new MirrorRig(rules, Origin.KAFKA_4, 0);
+        send(rig, rig.source, batch(rig, 1, "kept"));
+        send(rig, rig.source, batch(rig, 2, "lost"));
+        rig.source.reelect(1);
+        rig.createLink();
+        rig.settle();
+        return rig;
+    }
+
+    /** One more record is not copied, and a copied one is sent again here. */
+    private static MirrorRig failedOver(SafetyRules rules) {
+        MirrorRig rig = afterLossAtSource(rules);
+        ProducedBatch retried = batch(rig, 3, "retried");
+        rig.write(retried);
+        rig.settle();
+        var unused = rig.pause();
+        send(rig, rig.source, batch(rig, 4, "uncopied"));
+        rig.switchBy(Action.FAILOVER);
+        send(rig, rig.writes, retried);
+        return rig;
+    }
+
+    private static ProducedBatch batch(MirrorRig rig, long producerId, String value) {
+        return rig.batch(ProducedBatch.Kind.PLAIN, new ProducerStamp(producerId, (short) 0, 0), "k", value);
+    }
+
+    /** Until it is acknowledged. */
+    private static void send(MirrorRig rig, Writable target, ProducedBatch batch) {
+        ClientHistory.Writer writer = rig.link.clientHistory().newWriter(0, Acks.ALL);
+        List<Writable.Outcome> outcomes = new ArrayList<>();
+        while (outcomes.size() < 20 && !outcomes.contains(Writable.Outcome.ACKNOWLEDGED)) {
+            int before = outcomes.size();
+            writer.produce(target, batch, outcomes::add);
+            rig.await("a response", () -> outcomes.size() > before);
+        }
+        assertThat(outcomes).contains(Writable.Outcome.ACKNOWLEDGED);
+    }
+}
