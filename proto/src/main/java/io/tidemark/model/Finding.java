@@ -66,6 +66,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** A broker cannot write the file by which it detects a restore of ZooKeeper and bounds its leader epochs. */
         MARK_UNWRITABLE,
         /** A group's committed offset lies beyond the end of its partition. */
-        OFFSET_BEYOND_END
+        OFFSET_BEYOND_END,
+        /** A replica has batches that cannot be read. */
+        LOG_CORRUPT
     }
 }

@@ -135,7 +135,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: a broker cannot write the file by which it detects a restore of ZooKeeper and bounds its leader epochs. */
         MARK_UNWRITABLE,
         /** A warning: a group's committed offset lies beyond the end of its partition. */
-        OFFSET_BEYOND_END
+        OFFSET_BEYOND_END,
+        /** A warning: a replica has batches that cannot be read. */
+        LOG_CORRUPT
     }
 
     /**
@@ -188,6 +190,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.TIER_OLD_PURGE
                     || problem.kind() == Kind.TIER_NO_STORE
                     || problem.kind() == Kind.OFFSET_BEYOND_END
+                    || problem.kind() == Kind.LOG_CORRUPT
                     || OF_LINKS.contains(problem.kind())
                     || OF_COMPACTED_LOGS.contains(problem.kind())
                     || problem.kind() == Kind.OTHER;

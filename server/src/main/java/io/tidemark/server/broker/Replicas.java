@@ -1,5 +1,6 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.server.health.CorruptLogs;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ReplicationConfig;
 import io.tidemark.core.runtime.internal.ThreadCounts;
@@ -76,6 +77,7 @@ final class Replicas {
         replication.replicas().recordCommitsIn(commits, environment.logScheduler());
         replication.replicas().startup();
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));
+        context.health().add(new CorruptLogs(context.config().brokerId(), replication.replicas()::partitions));
         sampling = environment.logScheduler().scheduleEvery(DiskIo.SAMPLE_INTERVAL, sample);
     }
 

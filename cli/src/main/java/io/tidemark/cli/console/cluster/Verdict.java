@@ -155,6 +155,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case DELETIONS_WAITING, REPLICA_OUTDATED -> new Advice("Replica lacks deletions", "", "");
             case REPLICAS_DIFFER -> new Advice("Replicas differ", "", "");
             case OFFSET_BEYOND_END -> new Advice("Group's offset beyond the end", "", "");
+            case LOG_CORRUPT -> new Advice("Corrupt log", "", "");
             case OTHER -> new Advice("Reported by a newer broker", "", "");
         };
     }
