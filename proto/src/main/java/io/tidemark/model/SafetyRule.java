@@ -447,6 +447,42 @@ public enum SafetyRule {
     /** A leader whose objects are missing is stuck, and says what to do. Without it readers fail while the tier is called open. */
     LOST_OBJECTS_ARE_NOTICED("R10", "missing objects unnoticed"),
 
+    /** Replicas evict nothing while objects are missing. Without it they delete the last copies. */
+    LOSS_STOPS_EVICTION("R2", "eviction from a tier that has lost objects"),
+
+    /** Replicas evict only once ZooKeeper knows of parts. Without it the next leader may take a lost bucket for a new tier. */
+    PARTS_ARE_RECORDED_FIRST("R2", "eviction before ZooKeeper knows of parts"),
+
+    /** A follower with records that the leader lacks waits while objects may be missing. Without it the last copy is dropped. */
+    FOLLOWER_KEEPS_LAST_COPY("R2", "follower drops what the bucket has lost"),
+
+    /** A follower asks the store before it restarts at the tier end. Without it a loss that the leader has not seen takes its copy too. */
+    RESTART_ASKS_THE_STORE("R2", "restart on the leader's word alone"),
+
+    /** A leader that has lost records continues at ZooKeeper's log start or above. Without it new records count as deleted. */
+    LOSS_KEEPS_RECORDED_START("R5", "offsets below the recorded start are used again"),
+
+    /** A leader tells the log start once no manifest can have a higher one. Without it a consumer behind retention waits for the store. */
+    EARLIEST_NEEDS_NO_STORE("R8", "earliest offset waits for the store"),
+
+    /** A follower that ends where its leader does needs no tier. Without it an idle, evicted partition stays under-replicated. */
+    LEVEL_FOLLOWER_NEEDS_NO_STORE("R8", "follower that has all records waits for the store"),
+
+    /** What the bucket has lost and the leader has is uploaded again. Without it the tier stays stuck after the advised trim. */
+    LOST_PARTS_ARE_UPLOADED("R10", "lost parts are not uploaded again"),
+
+    /** A replica stores that it has deleted records above the tier end. Without it they look lost after a restart. */
+    REPLICA_STORES_DELETION("R10", "forgotten deletion leaves a gap"),
+
+    /** What a replica lacked when a generation began counts as deleted. Without it a failover leaves the new tier stuck. */
+    NEW_TIER_OWES_NO_EVICTED("R10", "failover leaves a gap in a new tier"),
+
+    /** A sweep after a commit lists from the last manifest on. Without it a versioned bucket passes over all delete markers each time. */
+    SWEEP_SKIPS_DELETED_KEYS("R10", "each sweep lists from the start"),
+
+    /** A retry does not put what it has stored. Without it a versioned bucket keeps a version for each attempt. */
+    OBJECT_IS_PUT_ONCE("R10", "stored object is put again"),
+
     /** A damaged leader that can hand over lets its consumers wait. Without it they fail although a sound replica is in sync. */
     DAMAGED_LEADER_HOLDS_READERS("F2", "damaged leader fails its readers"),
 

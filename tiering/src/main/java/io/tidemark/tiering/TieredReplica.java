@@ -106,6 +106,9 @@ final class TieredReplica implements RemoteTier {
 
     @Override
     public Optional<RestartPoint> takeRestartPoint(long tierEnd, @Nullable RestartPoint sent) {
+        if (sent != null && !environment.rules().keeps(SafetyRule.RESTART_ASKS_THE_STORE)) {
+            return Optional.of(sent);
+        }
         return restartPoints.take(tierEnd, sent, environment.clock().monotonicNs());
     }
 

@@ -203,28 +203,6 @@ final class FailoverTest {
     }
 
     @Test
-    void shouldBeStuckAtAGapUntilTheTrimIsRepeated() {
-        one.produce(10);
-        rig.settle();
-        one.failing = call -> true;
-        one.produce(20);
-        one.partition.deleteRecords(25);
-        one.log().recordStartOffset();
-        one.disk.processCrash();
-        one.failing = call -> false;
-        one.start();
-        one.become(state(1, 1, -1, 1));
-        rig.settle();
-        assertThat(one.status().state()).isEqualTo(State.STUCK);
-        assertThat(one.status().reason()).endsWith("trim the partition to offset 25");
-
-        one.partition.deleteRecords(25);
-        rig.settle();
-        assertThat(one.status().state()).isEqualTo(State.OPEN);
-        assertThat(List.of(rig.head().startOffset(), rig.head().endOffset())).containsExactly(25L, 30L);
-    }
-
-    @Test
     void shouldBeginANewTierAtATrimThatPrecededItsOpening() {
         one.produce(5);
         rig.bucket.objects().clear();

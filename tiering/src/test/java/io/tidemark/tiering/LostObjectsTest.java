@@ -235,6 +235,26 @@ final class LostObjectsTest {
         assertThat(three.fetchFrom(one)).isInstanceOf(FollowerCount.Counted.class);
     }
 
+    // Fails if: a follower is sent to the tier end until the inventory has found the loss
+    @Test
+    void shouldKeepAFollowersLastCopyWhileTheObjectsAreInDoubt() {
+        one.produce(10);
+        two.copy(one, 10);
+        one.become(state(1, 1, -1, 1));
+        evicted(20);
+        two.become(state(1, 1, -1, 1));
+        one.failing = call -> true;
+        rig.isWrongBucket = true;
+        rig.settle();
+
+        assertThat(two.fetchFrom(one)).isEqualTo(new FollowerCount.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, 30));
+
+        one.failing = call -> false;
+        rig.isWrongBucket = false;
+        rig.settle();
+        assertThat(two.fetchFrom(one)).isEqualTo(new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, 30, 30));
+    }
+
     // Fails if: eviction does not wait for the controller, or waits for an old one
     @Test
     void shouldEvictOnlyOnceThePartsAreRecordedUnlessTheControllerCannotDoThat() {

@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
@@ -11,4 +12,5 @@ record FoundLog(
         TopicId topicId,
         Path path,
         long denseFrom,
-        long forgottenBelow) {}
+        long forgottenBelow,
+        DeletedBound deleted) {}

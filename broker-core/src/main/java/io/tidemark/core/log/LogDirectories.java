@@ -5,6 +5,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.OutOfDescriptorsException;
 import io.tidemark.core.log.cleaner.CleanerTarget;
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -323,7 +324,7 @@ public final class LogDirectories implements LogRegistry {
             LogDirectory emptiest = Collections.min(counts.entrySet(), better).getKey();
             counts.merge(emptiest, 1, Integer::sum);
             placed.add(
-                    new FoundLog(emptiest, partition, topicId, emptiest.path().resolve(partition.toString()), 0, 0));
+                    new FoundLog(emptiest, partition, topicId, emptiest.path().resolve(partition.toString()), 0, 0, DeletedBound.UNKNOWN));
         }
         Queue<SegmentedLog> created = new ConcurrentLinkedQueue<>();
         try {

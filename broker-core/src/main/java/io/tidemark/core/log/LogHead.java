@@ -48,7 +48,9 @@ final class LogHead {
 
     /** What may be recorded as the start offset; not above where a truncation is about to let the log start again. */
     long startToRecord() {
-        return Math.min(parts.forcer.recordableOffset(), state.lastView().startOffset());
+        long start = Math.min(parts.forcer.recordableOffset(), state.lastView().startOffset());
+        state.deleted.recordBefore(start);
+        return start;
     }
 
     /** Of a log that is gone nothing is recorded: its name may be another one's by now. */
@@ -113,6 +115,8 @@ final class LogHead {
 
     /** As {@link Log#recordStartOffset}. */
     long recordStartOffset() {
+        // Here it does not hold up the other logs of the directory.
+        state.deleted.recordBefore(state.lastView().startOffset());
         return parts.records.recordStart(state.partition, this::startOfLiveLog);
     }
 

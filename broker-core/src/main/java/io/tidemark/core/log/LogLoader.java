@@ -39,7 +39,7 @@ final class LogLoader {
     private final ProducerSnapshots snapshots;
     private final LeaderEpochCheckpoint epochFile;
     private final GapBound gaps;
-    private final long forgottenBelow;
+    private final FoundLog foundLog;
     private Set<Long> abortFiles = Set.of();
 
     /** How the log was left. */
@@ -67,7 +67,7 @@ final class LogLoader {
 
     LogLoader(LogContext context, Start start, FoundLog found) {
         this.gaps = new GapBound(context, found.denseFrom());
-        this.forgottenBelow = found.forgottenBelow();
+        this.foundLog = found;
         this.context = context;
         this.start = start;
         this.space = context.space();
@@ -119,7 +119,7 @@ final class LogLoader {
         ProducerRebuild rebuild = new ProducerRebuild(snapshots);
         rebuild.run(view, producers);
         AbortIndexes.load(view, abortFiles, producers.firstAbortOffset(), rebuild);
-        return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps, forgottenBelow);
+        return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps, foundLog);
     }
 
     /** An empty segment takes the place of first ones that are gone though nothing says that the start rose: it is found damaged. */

@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.core.log.segment.BadStretch;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentSpace;
@@ -31,6 +32,7 @@ final class LogState {
     final ProducerStates producers;
     final SegmentLimits limits;
     final GapBound gaps;
+    final DeletedBoundWriter deleted;
     final LogHealth health;
     final LogEndRecorder witness;
 
@@ -48,8 +50,9 @@ final class LogState {
     private long endAtLastAging;
 
     /** A log that nobody knows yet, as it was loaded. */
-    LogState(LogContext context, LogView view, ProducerStates producers, GapBound gaps) {
+    LogState(LogContext context, LogView view, ProducerStates producers, GapBound gaps, DeletedBound deleted) {
         this.gaps = gaps;
+        this.deleted = new DeletedBoundWriter(context, gaps, deleted, view.startOffset());
         this.witness = context.witness();
         this.health = new LogHealth(gaps);
         this.partition = context.partition();

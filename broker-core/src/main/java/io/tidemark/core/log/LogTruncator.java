@@ -181,6 +181,9 @@ final class LogTruncator {
                 // Once the recorded start is lower, only the epoch file says that no first segment was lost.
                 parts.epochWriter.write(view.epochs());
             }
+            if (offset >= view.end().offset()) {
+                state.deleted.recordBefore(offset);
+            }
             parts.recoveryPoints.lowerTo(state.partition, offset);
         } catch (KafkaStorageException e) {
             throw state.fenceUnlocked("truncate", e);

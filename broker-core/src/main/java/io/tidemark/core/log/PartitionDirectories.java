@@ -76,7 +76,8 @@ final class PartitionDirectories {
                     metadata.get().topicId(),
                     path,
                     metadata.get().denseFrom(),
-                    metadata.get().forgottenBelow()));
+                    metadata.get().forgottenBelow(),
+                    metadata.get().deleted()));
         } else if (partition.topic().startsWith(".") && !io.exists(path.resolve(PartitionMetadataFile.FILE_NAME))) {
             // A topic may be called so, but so may what desktops and file systems leave at the root of a disk.
             LOG.warn("ignoring {}: it has no partition metadata", path);

@@ -2,6 +2,7 @@ package io.tidemark.core.log;
 
 import io.tidemark.core.checkpoint.AtomicFile;
 import io.tidemark.core.io.Files;
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition directory: to which topic of that name the data belongs, its {@link GapBound},
- * and how far it has forgotten deletions, each with its {@link TextChecksum}. Where its line is missing or damaged the gap bound is
- * unknown, and nothing counts as forgotten. An id counts
+ * how far it has forgotten deletions, and its {@link DeletedBound}, each with its {@link TextChecksum}. Where its line is missing or damaged the gap bound is
+ * unknown, and nothing counts as forgotten or deleted. An id counts
  * unless its checksum speaks against it. Lines with other keys are skipped, and survive a rewrite.
  *
  * <pre>
@@ -40,6 +41,8 @@ public final class PartitionMetadataFile {
     private static final Pattern DENSE_FROM = Pattern.compile("dense_from: (\\d{1,18}) .*");
     private static final String FORGOTTEN_KEY = "forgotten_below: ";
     private static final Pattern FORGOTTEN_BELOW = Pattern.compile(FORGOTTEN_KEY + "(\\d{1,18}) .*");
+    private static final String DELETED_KEY = "deleted_below: ";
+    private static final Pattern DELETED_BELOW = Pattern.compile(DELETED_KEY + "(\\d{1,18}) (\\d{1,10}) .*");
     private static final Pattern OTHER_LINE =
             Pattern.compile("(?!(version|topic_id|topic_id_crc|dense_from):)\\w+: .*");
 
@@ -47,9 +50,9 @@ public final class PartitionMetadataFile {
     private final AtomicFile file;
 
     /** What the file says; {@code denseFrom} may be {@link GapBound#UNKNOWN}. */
-    record Content(TopicId topicId, long denseFrom, long forgottenBelow) {
+    record Content(TopicId topicId, long denseFrom, long forgottenBelow, DeletedBound deleted) {
         Content(TopicId topicId, long denseFrom) {
-            this(topicId, denseFrom, 0);
+            this(topicId, denseFrom, 0, DeletedBound.UNKNOWN);
         }
     }
 
@@ -64,9 +67,11 @@ public final class PartitionMetadataFile {
     }
 
     void write(TopicId topicId, long denseFrom, long forgottenBelow) throws IOException {
-        String others =
-                otherLines().filter(line -> !line.startsWith(FORGOTTEN_KEY)).collect(Collectors.joining());
-        write(topicId, denseFrom, others + forgottenLineOf(forgottenBelow) + "\n");
+        write(topicId, denseFrom, otherLinesWith(FORGOTTEN_KEY, forgottenLineOf(forgottenBelow)));
+    }
+
+    void write(TopicId topicId, long denseFrom, DeletedBound deleted) throws IOException {
+        write(topicId, denseFrom, otherLinesWith(DELETED_KEY, deletedLineOf(deleted)));
     }
 
     private void write(TopicId topicId, long denseFrom, String otherLines) throws IOException {
@@ -91,6 +96,25 @@ public final class PartitionMetadataFile {
                 .flatMap(content -> new String(content, StandardCharsets.UTF_8).lines())
                 .filter(OTHER_LINE.asMatchPredicate())
                 .map(line -> line + "\n");
+    }
+
+    private String otherLinesWith(String key, String replacement) {
+        return otherLines().filter(line -> !line.startsWith(key)).collect(Collectors.joining()) + replacement + "\n";
+    }
+
+    private static String deletedLineOf(DeletedBound deleted) {
+        String numbers = deleted.offset() + " " + deleted.generation();
+        return DELETED_KEY + numbers + " " + TextChecksum.of(numbers);
+    }
+
+    private static DeletedBound deletedIn(List<String> lines) {
+        return lines.stream()
+                .map(DELETED_BELOW::matcher)
+                .filter(Matcher::matches)
+                .map(found -> new DeletedBound((int) Long.parseLong(found.group(2)), Long.parseLong(found.group(1))))
+                .filter(deleted -> lines.contains(deletedLineOf(deleted)))
+                .findFirst()
+                .orElse(DeletedBound.UNKNOWN);
     }
 
     private static String forgottenLineOf(long offset) {
@@ -138,7 +162,7 @@ public final class PartitionMetadataFile {
                             .mapToLong(PartitionMetadataFile::forgottenBelowIn)
                             .max()
                             .orElseThrow();
-                    return Optional.of(new Content(topicId, denseFrom, forgottenBelow));
+                    return Optional.of(new Content(topicId, denseFrom, forgottenBelow, deletedIn(lines)));
                 }
             }
         } catch (IllegalArgumentException e) {

@@ -61,7 +61,7 @@ final class SegmentedLog implements Log {
      *
      * @param writtenEpochs the content of the epoch file
      * @param snapshots the producer snapshots in its directory
-     * @param forgottenBelow as its {@link PartitionMetadataFile} has it
+     * @param found with what its {@link PartitionMetadataFile} says
      */
     SegmentedLog(
             LogContext context,
@@ -70,9 +70,9 @@ final class SegmentedLog implements Log {
             LeaderEpochHistory writtenEpochs,
             ProducerSnapshots snapshots,
             GapBound gaps,
-            long forgottenBelow) {
+            FoundLog found) {
         this.context = context;
-        this.state = new LogState(context, view, producers, gaps);
+        this.state = new LogState(context, view, producers, gaps, found.deleted());
         LeaderEpochCheckpoint epochFile =
                 new LeaderEpochCheckpoint(context.space().io(), context.space().directory());
         DelayedDeletion deletion = new DelayedDeletion(state, context.unlinking());
@@ -90,7 +90,7 @@ final class SegmentedLog implements Log {
         this.transactions = new SegmentedTransactions(this, state, appender, flushes, context.rules());
         this.head = new LogHead(
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
-        this.deletions = new SegmentedDeletions(context, state, transactions, forgottenBelow);
+        this.deletions = new SegmentedDeletions(context, state, transactions, found.forgottenBelow());
         this.cleaning = new LogCleaning(
                 context, state, new LogCleaning.Parts(swap, snapshots, forcer, head, transactions, deletions, reader));
         this.truncator = new LogTruncator(
@@ -389,6 +389,7 @@ final class SegmentedLog implements Log {
         if (state.isClosed()) {
             return recoveryPoint();
         }
+        state.deleted.recordBefore(state.view().startOffset());
         forcer.force();
         state.lock();
         try {

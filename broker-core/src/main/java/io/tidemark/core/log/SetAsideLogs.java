@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.io.Files;
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.StrayReplica.Kind;
@@ -91,7 +92,7 @@ final class SetAsideLogs {
         directory.forget(List.of(partition));
         directory.recordStart(partition, content::startOffset);
         Path path = rename(log, partition.toString());
-        return new FoundLog(directory, partition, topicId, path, content.denseFrom(), directory.forgottenBelow(path));
+        return new FoundLog(directory, partition, topicId, path, content.denseFrom(), directory.forgottenBelow(path), DeletedBound.UNKNOWN);
     }
 
     /** Renames the directories durably, and deletes their files after the delay. */

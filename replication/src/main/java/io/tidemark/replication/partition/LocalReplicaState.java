@@ -334,10 +334,11 @@ final class LocalReplicaState {
         }
         publish();
         log.transactions().replicatedBound(Math.min(result.replicatedBound(), highWatermark.offset()));
+        tier.onLeadersTierEnd(result.tierEndOffset());
+        tier.beforeDeleting(result.logStartOffset());
         if (log.advanceStartOffset(result.logStartOffset())) {
             tier.onDeletedBelow(result.logStartOffset());
         }
-        tier.onLeadersTierEnd(result.tierEndOffset());
         followCompaction(role, result.compaction());
         return done();
     }

@@ -3,6 +3,7 @@ package io.tidemark.replication.partition;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.core.log.internal.LogTiering;
 import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.model.PartitionState;
@@ -225,13 +226,14 @@ public final class ReplicaTier {
     boolean knowsWholeLog() {
         // A trim raises the log start before the local one.
         long least = Math.max(log.startOffset(), electedEnd);
-        return !isUnopened() || known.logStart() >= least;
+        return !isUnopened() || (known.logStart() >= least && rules.keeps(SafetyRule.EARLIEST_NEEDS_NO_STORE));
     }
 
     /** Whether the follower's last batch, which this log has evicted, is known to have been in it, with its epoch. */
     boolean confirms(FetchEntry entry) {
         LogEnd end = log.end();
-        if (isTiered() && end.offset() == entry.fetchOffset() && end.lastEpoch() == entry.lastFetchedEpoch()) {
+        boolean isLevel = end.offset() == entry.fetchOffset() && end.lastEpoch() == entry.lastFetchedEpoch();
+        if (isTiered() && isLevel && rules.keeps(SafetyRule.LEVEL_FOLLOWER_NEEDS_NO_STORE)) {
             // A log remembers its last epoch, so the followers of an idle partition need no store.
             return true;
         }
@@ -255,8 +257,16 @@ public final class ReplicaTier {
         long logStart = logStartFor(localStart);
         CatchUp.Position position =
                 new CatchUp.Position(offset, entry.lastFetchedEpoch(), isMember, isUnverified, isFarBehind);
+        if ((trust == TierTrust.LOST || (trust == TierTrust.DOUBTED && range != null))
+                && rules.keeps(SafetyRule.FOLLOWER_KEEPS_LAST_COPY)) {
+            // In doubt too: a manifest that was put again names the lost parts until the inventory has found them.
+            CatchUp afterLoss = CatchUp.afterLoss(position, entry.followerLogStart(), logStart, localStart);
+            if (afterLoss == CatchUp.WAIT) {
+                return afterLoss;
+            }
+        }
         if (trust == TierTrust.LOST) {
-            return CatchUp.afterLoss(position, entry.followerLogStart(), logStart, localStart);
+            return CatchUp.FROM_LEADER;
         }
         CatchUp way = CatchUp.decide(position, logStart, localStart, range, false);
         if (way == CatchUp.FROM_LEADER
@@ -290,6 +300,10 @@ public final class ReplicaTier {
             hasHadParts = false;
             know(new Known(generation, 0, 0, null));
         }
+        long inherited = rules.keeps(SafetyRule.NEW_TIER_OWES_NO_EVICTED) || generation == deleted().generation()
+                ? log.startOffset()
+                : 0;
+        log.tiering().deletedBound(deleted().entering(generation, inherited));
         onRecorded(state.tier());
         term = generation == 0 ? null : new TierTerm(++terms, generation, state.leaderEpoch(), isLeader);
     }
@@ -355,9 +369,29 @@ public final class ReplicaTier {
 
     /** The records below the offset are deleted rather than evicted. */
     void onDeletedBelow(long offset) {
+        beforeDeleting(offset);
         if (isTiered() && offset > known.logStart()) {
             known = known.startingAt(offset);
         }
+    }
+
+    /** The log is about to start at the offset. Above the tier end only this replica may be left to say that nothing was lost. */
+    void beforeDeleting(long offset) {
+        if (isTiered()
+                && offset > known.tierEnd()
+                && offset >= log.startOffset()
+                && rules.keeps(SafetyRule.REPLICA_STORES_DELETION)) {
+            log.tiering().deletedBound(deleted().atLeast(offset));
+        }
+    }
+
+    /** Other records may take the offsets from the log's start on. */
+    void afterTruncation() {
+        log.tiering().deletedBound(deleted().atMost(log.startOffset()));
+    }
+
+    private DeletedBound deleted() {
+        return log.tiering().deletedBound();
     }
 
     /** The records below the offset are to be deleted once a manifest of this term, or ZooKeeper, has it. */

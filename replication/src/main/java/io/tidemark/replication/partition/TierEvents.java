@@ -68,6 +68,14 @@ public final class TierEvents {
         });
     }
 
+    /** The records below the offset, which the local log lacks, were deleted before this term. */
+    public void onDeletedBelow(TierTerm term, long offset) {
+        var unused = callIn(term, () -> {
+            replica.tier().onDeletedBelow(offset);
+            return offset;
+        });
+    }
+
     /** The leader relies on its tier so far from now on. Followers learn it from their next responses. */
     public void onTrust(TierTerm term, TierTrust trust) {
         var unused = callIn(term, () -> {

@@ -78,6 +78,7 @@ final class Truncations {
             log.force();
         }
         if (log.end().offset() < mirror.startOffset()) {
+            tier.beforeDeleting(mirror.startOffset());
             restart(mirror.startOffset());
         }
         if (log.startOffset() >= mirror.startOffset()) {
@@ -97,6 +98,7 @@ final class Truncations {
             // The disk can fail before or after the log has changed its range.
             highWatermark.clampTo(log.startOffset(), log.end().offset());
         }
+        tier.afterTruncation();
         if (highWatermark.offset() < before) {
             highWatermark.countCut();
             LOG.warn(

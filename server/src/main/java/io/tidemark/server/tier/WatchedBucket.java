@@ -30,7 +30,8 @@ final class WatchedBucket implements StoreAccess {
                 new BucketGuard.Owner(clusterId, context.config().remote().markerHosts(), isController),
                 environment.scheduler(),
                 environment.clock(),
-                environment.registry());
+                environment.registry(),
+                environment.rules());
         context.health().add(this::findings);
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.tiering.guard;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.tiering.format.Marker;
@@ -31,6 +33,7 @@ public final class BucketGuard {
     private final Optional<Bucket> observed;
     private final Bucket guarded;
     private final StoreHealth health;
+    private final SafetyRules rules;
     private final Markers markers;
     private final MarkerWatch watch;
     private final LifeSigns trials;
@@ -45,6 +48,13 @@ public final class BucketGuard {
 
     /** Starts the checks of the marker. */
     public BucketGuard(Optional<Bucket> store, Owner owner, Scheduler scheduler, Clock clock, MeterRegistry registry) {
+        this(store, owner, scheduler, clock, registry, SafetyRules.ALL);
+    }
+
+    /** The same with planted faults. */
+    public BucketGuard(
+            Optional<Bucket> store, Owner owner, Scheduler scheduler, Clock clock, MeterRegistry registry, SafetyRules rules) {
+        this.rules = rules;
         health = new StoreHealth(clock);
         StoreMeters meters = new StoreMeters(registry);
         observed = store.map(bucket -> new Bucket(
@@ -66,7 +76,7 @@ public final class BucketGuard {
     }
 
     private ObjectStore gate(ObjectStore store) {
-        ObjectStore confirmed = new ConfirmedStore(new PutOnceStore(store), watch);
+        ObjectStore confirmed = new ConfirmedStore(rules.keeps(SafetyRule.OBJECT_IS_PUT_ONCE) ? new PutOnceStore(store) : store, watch);
         return new GatedStore(() -> watch.firstCheck().thenApply(checked -> {
             watch.requireVerified();
             return confirmed;

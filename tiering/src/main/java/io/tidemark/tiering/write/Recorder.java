@@ -10,12 +10,16 @@ import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.tiering.format.Manifest;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Has the controller record what later leaders must know without the bucket: that the tier has had parts, and a log start that no manifest
  * takes. Such a start deletes local records only when it comes back in the partition's state (R5).
  */
 final class Recorder {
+    private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
+
     /** A manifest has so many ticks to take a start. While the store works, ZooKeeper therefore sees none. */
     private static final int MANIFEST_TICKS = 8;
 
@@ -54,6 +58,9 @@ final class Recorder {
                 .filter(state -> state.leaderEpoch() == term.leaderEpoch())
                 .map(PartitionState::tier)
                 .ifPresent(this::apply);
+        if (tier != null) {
+            closeGap(tier);
+        }
         // Read before the view, whose open gate then covers it. With a closed one, an eligible replica may end below it
         // (R4).
         long wanted = Math.max(partition.tier().nextStartOffset(), retentionStart);
@@ -85,6 +92,25 @@ final class Recorder {
                         Math.max(overdueStart, confirmedStart),
                         hasHadParts))
                 : Optional.empty();
+    }
+
+    /**
+     * Starts the log above a gap behind the tier end, if this replica has deleted those records and not evicted them. Parts of an earlier
+     * generation are history that an operator has brought back, and go only with a trim.
+     */
+    private void closeGap(Manifest tier) {
+        long localStart = partition.log().startOffset();
+        if (localStart > Math.max(tier.endOffset(), partition.tier().logStartOffset())
+                && localStart <= partition.log().tiering().deletedBound().offset()
+                && tier.extents().stream().allMatch(each -> each.name().writer().generation() == term.generation())) {
+            LOG.info(
+                    "{} starts at offset {}: its tier ends at {}, and this replica has deleted the records in between",
+                    partition.partition(),
+                    localStart,
+                    tier.endOffset());
+            partition.tierEvents().onDeletedBelow(term, localStart);
+            writers.environment.replicas().signals().startMoved(partition.partition());
+        }
     }
 
     private void apply(TierState state) {

@@ -1,5 +1,6 @@
 package io.tidemark.tiering.write;
 
+import io.tidemark.model.SafetyRule;
 import io.tidemark.tiering.TierEnvironment;
 import io.tidemark.tiering.format.Extent;
 import io.tidemark.tiering.format.Manifest;
@@ -88,6 +89,7 @@ final class Sweeper {
         Garbage garbage = new Garbage(commit.manifest(), commit.firstLiveNumber(), areClaimsOld, environment.rules());
         Optional<Manifest> from = Optional.ofNullable(swept)
                 .filter(last -> scope != Scope.ALL && last.areClaimsOld() == areClaimsOld)
+                .filter(last -> environment.rules().keeps(SafetyRule.SWEEP_SKIPS_DELETED_KEYS))
                 .map(Garbage::confirmed);
         Sweep sweep = new Sweep(store, keys, garbage, from);
         return sweep.run(scope).whenComplete((done, failure) -> {

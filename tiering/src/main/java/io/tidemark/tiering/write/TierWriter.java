@@ -173,7 +173,7 @@ public final class TierWriter implements ManifestSource {
         }
         if (retry.isDue(nowNs)) {
             // A leader that may have lost records must not give new ones the offsets of deleted ones.
-            long leastStart = isWaiting() ? recorder.startOffset() : 0;
+            long leastStart = isWaiting() && keeps(SafetyRule.LOSS_KEEPS_RECORDED_START) ? recorder.startOffset() : 0;
             attempt(writers.commits
                     .run(this, slot -> committer.open(source, leastStart, this::startOfNewTier))
                     .thenCompose(this::continueLog));
@@ -207,10 +207,13 @@ public final class TierWriter implements ManifestSource {
 
     private void updateTrust(long nowNs) {
         boolean isUnreadable = confirmed == null && failure != null && failure.state() == State.STUCK;
-        boolean isRecorded = recorder.hasRecordedParts() || writers.hasOldController(nowNs);
+        boolean isRecorded = recorder.hasRecordedParts() || writers.hasOldController(nowNs) || !keeps(SafetyRule.PARTS_ARE_RECORDED_FIRST);
         TierTrust next = isRecorded && !doubts.exist() ? TierTrust.FULL : TierTrust.DOUBTED;
         if (isUnreadable || !doubts.losses().isEmpty()) {
             next = TierTrust.LOST;
+        }
+        if (isRecorded && !keeps(SafetyRule.LOSS_STOPS_EVICTION)) {
+            next = TierTrust.FULL;
         }
         if (next != trust) {
             trust = next;
@@ -227,7 +230,7 @@ public final class TierWriter implements ManifestSource {
     }
 
     private void onSignOfLoss() {
-        if (environment.rules().keeps(SafetyRule.LOST_OBJECTS_ARE_NOTICED)) {
+        if (keeps(SafetyRule.LOST_OBJECTS_ARE_NOTICED)) {
             doubts.onSign();
         }
     }
@@ -247,7 +250,7 @@ public final class TierWriter implements ManifestSource {
                                 return committer.commit(last, startOffset, source);
                             }))
                     .thenAccept(this::onConfirmed));
-        } else if (repairFrom.isPresent()) {
+        } else if (repairFrom.isPresent() && keeps(SafetyRule.LOST_PARTS_ARE_UPLOADED)) {
             attempt(writers.commits
                     .run(this, slot -> committer.cutBack(last, startOffset, repairFrom.getAsLong(), source))
                     .thenAccept(this::onConfirmed));
@@ -423,7 +426,7 @@ public final class TierWriter implements ManifestSource {
     }
 
     private void beforePut(Commit unconfirmed) {
-        if (!environment.rules().keeps(SafetyRule.SWEEP_WHEN_CONFIRMED)) {
+        if (!keeps(SafetyRule.SWEEP_WHEN_CONFIRMED)) {
             sweeper.onConfirmed(unconfirmed, nowNs());
             sweeper.tick(nowNs());
         }
@@ -543,6 +546,10 @@ public final class TierWriter implements ManifestSource {
                 .orElse(-1);
         return new TierRange(
                 manifest.startOffset(), manifest.endOffset(), manifest.sizeBytes(), maxTimestampMs, manifest.epochs());
+    }
+
+    private boolean keeps(SafetyRule rule) {
+        return environment.rules().keeps(rule);
     }
 
     private long nowNs() {
