@@ -3,14 +3,19 @@ package io.tidemark.sim;
 import io.tidemark.tiering.testkit.MemoryStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The objects of a run, which one cluster or two reach through their {@link SimStore}. */
 public final class SimBucket {
     private final MemoryStore memory = new MemoryStore();
     private final List<Observer> observers = new ArrayList<>();
+
+    /** Only looked up, never walked. */
+    private final Set<String> removed = new HashSet<>();
 
     /** Hears of each change after it was made. */
     public interface Observer {
@@ -43,6 +48,18 @@ public final class SimBucket {
         return ByteBuffer.wrap(Objects.requireNonNull(memory.objects().get(key), key));
     }
 
+    /** The objects with that prefix vanish, and no observer hears of it. */
+    public void lose(String prefix) {
+        List<String> lost = keys(prefix);
+        lost.forEach(memory.objects()::remove);
+        removed.addAll(lost);
+    }
+
+    /** Whether the object has been there ever since its first put. */
+    boolean hasKept(String key) {
+        return has(key) && !removed.contains(key);
+    }
+
     void put(String key, byte[] bytes) {
         byte[] before = memory.objects().put(key, bytes);
         observers.forEach(observer -> observer.put(key, before));
@@ -50,6 +67,7 @@ public final class SimBucket {
 
     void delete(String key) {
         if (memory.objects().remove(key) != null) {
+            removed.add(key);
             observers.forEach(observer -> observer.deleted(key));
         }
     }

@@ -31,6 +31,7 @@ public final class SimStore {
 
     private final SimWorld world;
     private final SimBucket bucket;
+    private final BucketWear wear;
     private final TierSettings settings;
     private final List<Failure> failures = new ArrayList<>();
     private int flakyPermille;
@@ -83,12 +84,17 @@ public final class SimStore {
     public SimStore(SimWorld world, SimBucket bucket, TierSettings settings) {
         this.world = world;
         this.bucket = bucket;
+        this.wear = new BucketWear(bucket);
         this.settings = settings;
         bucket.put(Marker.INVITATION, new byte[0]);
     }
 
     public SimBucket bucket() {
         return bucket;
+    }
+
+    public BucketWear wear() {
+        return wear;
     }
 
     public TierSettings settings() {
@@ -135,7 +141,7 @@ public final class SimStore {
 
     /** The store as one process calls it. */
     public ObjectStore of(ProcessThreads process) {
-        return new Client(process);
+        return wear.watching(new Client(process));
     }
 
     private final class Client implements ObjectStore {

@@ -69,6 +69,7 @@ final class Accountable {
     private int reinstated;
     private int uncleanEpoch = -1;
     private Excuses excuses = new Excuses();
+    private int tierEpoch = -1;
     private final List<Truncation> truncations = new ArrayList<>();
     private Predicate<RecordMark> isCompactedElsewhere = record -> false;
 
@@ -352,6 +353,19 @@ final class Accountable {
         return at(record.offset()).filter(batch -> batch.records().contains(record)).isPresent();
     }
 
+    /** Excuses what was committed in place of tiered records from the first epoch on, and what a leader below the second still commits. */
+    void tierPrevails(int divergedEpoch, int leaderEpoch, Predicate<BatchMark> isTiered) {
+        tierEpoch = leaderEpoch;
+        current.values().stream()
+                .filter(entry -> entry.committedInEpoch >= divergedEpoch && !isTiered.test(entry.batch))
+                .forEach(this::dropForTier);
+    }
+
+    private void dropForTier(Entry entry) {
+        entry.members = 0;
+        settle(entry, Excuse.DIVERGED_TIER);
+    }
+
     /** A disaster took what the machine had of those batches. */
     void destroyed(int brokerId, Predicate<BatchMark> isLost) {
         long bit = bit(brokerId);
@@ -487,6 +501,9 @@ final class Accountable {
                 move(entry, before, state);
                 before = state;
             }
+        }
+        if (confirmed.leaderEpoch() < tierEpoch) {
+            dropForTier(entry);
         }
         current.put(batch.baseOffset(), entry);
         inOrder.add(entry);

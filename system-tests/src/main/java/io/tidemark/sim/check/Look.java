@@ -90,7 +90,7 @@ final class Look {
 
     /** Whether what is committed in that leader epoch must stay. */
     boolean binds(TopicPartition partition, int leaderEpoch) {
-        return !history.states.hasDiverged(partition) && !accountable(partition).isOverruled(leaderEpoch);
+        return !accountable(partition).isOverruled(leaderEpoch);
     }
 
     /** Whether a leader was elected who may lack what others have. */

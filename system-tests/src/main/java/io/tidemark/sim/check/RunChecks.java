@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -191,10 +192,9 @@ public final class RunChecks {
         return each == null ? -1 : each.unawareEpoch();
     }
 
-    /** A leader serves without records that its tier has: from now on nobody owes what is committed in the partition. */
-    public void divergedFromTier(TopicPartition partition) {
-        excuses.use(Excuse.DIVERGED_TIER);
-        states.diverged(partition);
+    /** Leaders have served without tiered records from the first epoch on, and continue the tier again from the second. */
+    public void tierPrevails(TopicPartition partition, int divergedEpoch, int leaderEpoch, Predicate<BatchMark> isTiered) {
+        Objects.requireNonNull(accountable.get(partition)).tierPrevails(divergedEpoch, leaderEpoch, isTiered);
     }
 
     /** Whether ZooKeeper was ever restored. */

@@ -32,7 +32,6 @@ final class StateWatch implements ZkTree.Changes {
     private final SortedMap<String, TopicText> topics = new TreeMap<>();
     private final SortedSet<TopicPartition> afterUnclean = new TreeSet<>();
     private final SortedSet<TopicPartition> afterRecovery = new TreeSet<>();
-    private final SortedSet<TopicPartition> diverged = new TreeSet<>();
     private final SortedSet<String> mayBeUnclean = new TreeSet<>();
     private List<StateStep> steps = new ArrayList<>();
     private int controllerEpoch = -1;
@@ -103,15 +102,6 @@ final class StateWatch implements ZkTree.Changes {
     /** Whether every leader so far was elected by an entry of ISR or eligible set. */
     boolean electionsClean(TopicPartition partition) {
         return !afterRecovery.contains(partition) && !hadUnclean(partition);
-    }
-
-    void diverged(TopicPartition partition) {
-        afterUnclean.add(partition);
-        diverged.add(partition);
-    }
-
-    boolean hasDiverged(TopicPartition partition) {
-        return diverged.contains(partition);
     }
 
     /** A topic that allows unclean elections does not wait for the longest log in a recovery either. */

@@ -229,7 +229,6 @@ final class Link {
                     log,
                     Isolation.READ_COMMITTED,
                     counts);
-            startAfterGap(log.leader().orElseThrow()).ifPresent(offset -> reader.seek(offset, -1));
             reader.start();
             MirrorRule.M8.await(
                     cluster,
@@ -238,15 +237,5 @@ final class Link {
             reader.stop();
             judge(log, reader.read(), stable, isPromoted);
         }
-    }
-
-    /** Only ZooKeeper has the start of a tiered mirror that has just restarted, so its restore can leave a gap that needs a trim. */
-    private Optional<Long> startAfterGap(Partition leader) {
-        long localStart = leader.log().startOffset();
-        return leader.tier()
-                .range()
-                .filter(range -> cluster.checks().wasRestored()
-                        && Math.max(range.endOffset(), leader.tier().logStartOffset()) < localStart)
-                .map(range -> localStart);
     }
 }

@@ -61,11 +61,18 @@ final class TierMix {
             case 0 -> TierPlan.Finale.HUNG_STORE;
             case 1 -> TierPlan.Finale.RESTORE;
             case 2 -> TierPlan.Finale.LONG_OUTAGE;
-            default -> plan.shape().times().unresponsiveMs() > 0 ? TierPlan.Finale.LONG_OUTAGE : TierPlan.Finale.NONE;
+            case 3 -> unlessMonitored(TierPlan.Finale.ABSENT_FOLLOWER);
+            // With a wrong clock, every deletion in the main topic counts as a violation.
+            case 4 -> unlessMonitored(has(ClockFault.WrongClock.class) ? TierPlan.Finale.NONE : TierPlan.Finale.GAP);
+            default -> unlessMonitored(TierPlan.Finale.NONE);
         };
         int flaky = random.pick(List.of(0, 20, 50, 120));
         return new TierPlan(
                 sizes, draw.between(40, 300), local, retention, random.oneIn(2), storeFails ? flaky : 0, finale);
+    }
+
+    private TierPlan.Finale unlessMonitored(TierPlan.Finale finale) {
+        return plan.shape().times().unresponsiveMs() > 0 ? TierPlan.Finale.LONG_OUTAGE : finale;
     }
 
     private void outages() {

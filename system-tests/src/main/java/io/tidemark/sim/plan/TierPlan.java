@@ -39,6 +39,10 @@ public record TierPlan(
         HUNG_STORE,
         /** The leader alone loses the store, and must hand over. If brokers do not monitor each other, a new disk must join without it. */
         LONG_OUTAGE,
+        /** A follower misses an eviction, and returns while the store is down or has lost the objects. */
+        ABSENT_FOLLOWER,
+        /** A replica whose log starts above the tier end is elected, after a trim or in a new generation. */
+        GAP,
         /** A second cluster restores the topic from the bucket while the first one runs. */
         RESTORE;
 

@@ -206,6 +206,7 @@ public final class SimRun {
         striker.end();
         cluster.healAndStart(LONGEST_DRAIN);
         striker.repairDamage();
+        tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
         drainAndJudge();
     }
 
@@ -220,6 +221,7 @@ public final class SimRun {
         mirror.stop();
         cluster.healAndStart(LONGEST_DRAIN);
         striker.repairDamage();
+        tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
         cluster.await("moves have left nothing behind", () -> needsOperator() || striker.areMovesDone(), LONGEST_DRAIN);
         mirror.finish(this::needsOperator);
         isHistoryJudged = mirror.isHistoryJudged();

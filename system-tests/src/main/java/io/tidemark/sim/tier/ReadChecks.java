@@ -8,10 +8,12 @@ import io.tidemark.sim.check.AbortedList;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.TxnMark;
+import io.tidemark.sim.excuse.Excuse;
+import java.util.Collections;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Optional;
 
-/** Judges what a client reads of one tiered partition (R5, R6). Records are compared only as long as no committed one was lost. */
+/** Judges what a client reads of one tiered partition (R5, R6). Where committed records were lost and replaced, a local read may give either. */
 final class ReadChecks {
     private final TieredLog log;
 
@@ -20,14 +22,14 @@ final class ReadChecks {
     }
 
     void checkEarliest(long offset) {
-        if (log.recorded() != null && !log.oracle().mayStartAt(offset)) {
+        if (!log.oracle().mayStartAt(offset) && !log.excusesDeleted()) {
             throw TierRule.R5.violation(
                     log.partition() + " is said to start at " + offset + ", which neither retention nor a trim allows");
         }
     }
 
     void checkFetch(Probe.Fetch fetch, Probe.Fetched fetched) {
-        if (log.recorded() == null) {
+        if (log.excusesDeleted()) {
             return;
         }
         String what = "a fetch of " + log.partition() + " at " + fetch.offset();
@@ -41,76 +43,106 @@ final class ReadChecks {
                 && fetch.offset() >= log.stored().lostEnd()) {
             throw TierRule.R6.violation(what + " finds damage in the tier");
         }
-        if (fetched.batches().isEmpty() || !log.isIntact()) {
-            return;
-        }
-        List<BatchMark> expected =
-                List.copyOf(from(fetch.offset()).headMap(fetched.nextOffset()).values());
-        if (!expected.equals(fetched.batches())) {
-            throw TierRule.R6.violation(what + " gives " + text(fetched.batches()) + ", not " + text(expected));
-        }
+        checkBatches(what, fetch.offset(), fetched);
         if (fetch.isolation() == Isolation.READ_COMMITTED) {
-            List<RecordMark> visible = AbortedList.visible(fetched.batches(), fetched.aborted(), fetch.offset());
-            List<RecordMark> committed = expected.stream()
-                    .filter(this::isVisible)
-                    .flatMap(batch -> batch.records().stream())
-                    .filter(record -> record.offset() >= fetch.offset())
-                    .toList();
-            if (!visible.equals(committed)) {
-                throw TierRule.R6.violation(what + " with the aborted list " + fetched.aborted() + " shows " + visible
-                        + ", not " + committed);
-            }
+            checkAborted(what, fetch.offset(), fetched);
         }
     }
 
-    /** Outside a transaction, or in one whose next marker commits it. */
-    private boolean isVisible(BatchMark batch) {
+    private void checkBatches(String what, long offset, Probe.Fetched fetched) {
+        long next = offset;
+        for (BatchMark batch : fetched.batches()) {
+            boolean follows = next == offset
+                    ? batch.baseOffset() <= offset && offset <= batch.lastOffset()
+                    : batch.baseOffset() == next;
+            if (!follows || !log.committed().contains(batch) || !isRightRival(batch, fetched.localStart())) {
+                throw TierRule.R6.violation(
+                        what + " gives " + text(fetched.batches()) + ", which is not the log at " + next);
+            }
+            next = batch.lastOffset() + 1;
+        }
+    }
+
+    /** The tier is never truncated, so what is read from there has no rival. */
+    private boolean isRightRival(BatchMark batch, long localStart) {
+        Optional<BatchMark> tiered = log.tiered(batch.lastOffset());
+        if (!log.committed().isContested(batch.baseOffset(), batch.lastOffset())
+                || tiered.filter(batch::isSame).isPresent()) {
+            return true;
+        }
+        return log.excuses()
+                .useIf(
+                        Excuse.LOSS_IN_TIERED_LOG,
+                        tiered.isEmpty()
+                                || batch.lastOffset() >= localStart
+                                || batch.baseOffset() < Math.max(log.oracle().released(), log.stored().unsoundEnd()));
+    }
+
+    private void checkAborted(String what, long offset, Probe.Fetched fetched) {
+        List<RecordMark> visible = AbortedList.visible(fetched.batches(), fetched.aborted(), offset);
+        List<RecordMark> committed = fetched.batches().stream()
+                .filter(batch -> isVisible(batch, !Collections.disjoint(batch.records(), visible)))
+                .flatMap(batch -> batch.records().stream())
+                .filter(record -> record.offset() >= offset)
+                .toList();
+        if (!visible.equals(committed)) {
+            throw TierRule.R6.violation(what + " with the aborted list " + fetched.aborted() + " shows " + visible
+                    + ", not " + committed);
+        }
+    }
+
+    /** Outside a transaction, or in one whose next marker commits it. If that marker was lost, another may have decided otherwise. */
+    private boolean isVisible(BatchMark batch, boolean isShown) {
         TxnMark own = batch.transaction();
-        return own == null
-                || (!own.isControl()
-                        && log.committed().tailMap(batch.baseOffset(), false).values().stream()
-                                .map(BatchMark::transaction)
-                                .filter(mark -> mark != null
-                                        && mark.isControl()
-                                        && mark.producer().id()
-                                                == own.producer().id())
-                                .findFirst()
-                                .map(TxnMark::marker)
-                                .filter(TxnMarker::commit)
-                                .isPresent());
+        if (own == null || own.isControl()) {
+            return own == null;
+        }
+        Optional<BatchMark> end = log.committed()
+                .from(batch.lastOffset() + 1)
+                .filter(later -> isMarker(later) && later.details().producerId() == own.producer().id())
+                .findFirst();
+        boolean commits = end.map(BatchMark::transaction)
+                .map(TxnMark::marker)
+                .filter(TxnMarker::commit)
+                .isPresent();
+        return commits != isShown && end.filter(marker -> excusesRivals(batch.baseOffset(), marker.lastOffset())).isPresent()
+                ? isShown
+                : commits;
+    }
+
+    private boolean excusesRivals(long first, long last) {
+        return log.excuses().useIf(Excuse.LOSS_IN_TIERED_LOG, log.committed().isContested(first, last));
+    }
+
+    private static boolean isMarker(BatchMark batch) {
+        return batch.transaction() != null && batch.transaction().isControl();
     }
 
     /** The result is a record at or after the time, and no earlier one is, unless it may be deleted. Markers need not be found. */
     void checkSearch(long timestampMs, OffsetLookup.Found found) {
-        if (!log.isIntact()) {
+        if (log.excusesDeleted()) {
             return;
         }
         String what = "a search of " + log.partition() + " for " + timestampMs + " gives " + found;
-        for (BatchMark batch : log.committed().headMap(found.offset(), true).values()) {
-            boolean isMarker =
-                    batch.transaction() != null && batch.transaction().isControl();
+        for (BatchMark batch : log.committed().from(0).toList()) {
             for (int i = 0; i < batch.records().size(); i++) {
                 long offset = batch.records().get(i).offset();
                 long ownMs = batch.details().timestampsMs().get(i);
                 if (offset < found.offset()
                         && ownMs >= timestampMs
-                        && !isMarker
-                        && !log.oracle().mayStartAt(offset + 1)) {
+                        && !isMarker(batch)
+                        && !log.oracle().mayStartAt(offset + 1)
+                        && !excusesRivals(offset, offset)) {
                     throw TierRule.R6.violation(what + ", and misses the record at " + offset);
                 }
                 if (offset == found.offset()
                         && found.hasRecord()
-                        && (ownMs != found.timestampMs() || ownMs < timestampMs)) {
+                        && (ownMs != found.timestampMs() || ownMs < timestampMs)
+                        && !excusesRivals(offset, offset)) {
                     throw TierRule.R6.violation(what + ", where the record has the time " + ownMs);
                 }
             }
         }
-    }
-
-    /** The committed batches from the one that holds the offset on. */
-    private NavigableMap<Long, BatchMark> from(long offset) {
-        Long first = log.committed().floorKey(offset);
-        return log.committed().tailMap(first == null ? offset : first, true);
     }
 
     private static List<String> text(List<BatchMark> batches) {

@@ -9,14 +9,9 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimStore;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.check.BatchMark;
-import io.tidemark.tiering.format.Manifest;
-import io.tidemark.tiering.format.MetaName;
-import io.tidemark.tiering.format.Writer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * R9: a new cluster restores the run's topic from the bucket. The old one goes on writing, changes its leader and deletes the topic. The new
@@ -39,9 +34,7 @@ final class SecondCluster {
     SecondCluster(SimCluster old, SimStore store, TierChecks checks, Counts counts) {
         this.old = old;
         this.store = store;
-        this.logs = checks.logs().stream()
-                .filter(log -> log.partition().topic().equals(PARTITION.topic()) && log.recorded() != null)
-                .toList();
+        this.logs = checks.logsOf(PARTITION.topic());
         this.counts = counts;
         this.random = old.world().fork("second cluster");
         SimWorld world = old.world().sibling(random.nextLong());
@@ -86,25 +79,7 @@ final class SecondCluster {
 
     /** With what the command finds in the bucket. */
     private void requestRestore() {
-        Manifest head = Objects.requireNonNull(logs.get(0).stored().head());
-        List<Writer> writers = logs.stream()
-                .map(log -> log.stored().keys())
-                .flatMap(keys -> keys.metaNames(store.bucket().keys(keys.metaPrefix())).stream())
-                .map(MetaName::writer)
-                .toList();
-        TierRestore.Highest highest = new TierRestore.Highest(
-                writers.stream().mapToInt(Writer::generation).max().orElseThrow(),
-                writers.stream().mapToInt(Writer::leaderEpoch).max().orElseThrow(),
-                -1);
-        TierRestore wanted = new TierRestore(
-                head.source().topic(),
-                logs.get(0).stored().keys().topicId(),
-                logs.size(),
-                BROKERS,
-                head.source().configs(),
-                new TreeMap<>(),
-                highest,
-                false);
+        TierRestore wanted = RestoreRequest.creating(logs, store.bucket(), BROKERS);
         fresh.ask(token -> new ClusterEvent.TierRestoreRequested(token, wanted, ClusterEvent.Effect.APPLIED));
     }
 

@@ -5,6 +5,8 @@ import io.tidemark.sim.SimBucket;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.Violation;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import io.tidemark.tiering.format.DataName;
 import io.tidemark.tiering.format.Extent;
 import io.tidemark.tiering.format.Manifest;
@@ -36,6 +38,7 @@ final class StoredTier {
     private final SimBucket bucket;
     private final LogOracle oracle;
     private final Counts counts;
+    private final Excuses excuses;
     private final LostObjects lost;
 
     /** By key, so that lost parts are checked too. */
@@ -53,6 +56,7 @@ final class StoredTier {
     private @Nullable Manifest binding;
     private long highestStart;
     private boolean isRestored;
+    private boolean isReattached;
     private boolean isAbandoned;
     private boolean isLost;
     private long lostEnd;
@@ -61,7 +65,8 @@ final class StoredTier {
     /** Whether the binding manifest names a lost object, so that a later one may end earlier to have it uploaded again. */
     private boolean mayBeCutBack;
 
-    StoredTier(TopicPartition partition, TierKeys keys, SimBucket bucket, LogOracle oracle, Counts counts) {
+    StoredTier(TopicPartition partition, TierKeys keys, SimBucket bucket, LogOracle oracle, Counts counts, Excuses excuses) {
+        this.excuses = excuses;
         this.partition = partition;
         this.keys = keys;
         this.prefix = keys + "/";
@@ -117,6 +122,16 @@ final class StoredTier {
         isRestored = true;
     }
 
+    /** An operator attaches the topic again, so the next generation continues these objects. */
+    void reattaching() {
+        isReattached = true;
+    }
+
+    /** Whether that has happened since the last purge. */
+    boolean isReattached() {
+        return isReattached;
+    }
+
     /** The topic is deleted, so its replicas are no longer observed, and nothing can be said of what they upload. */
     void abandon() {
         isAbandoned = true;
@@ -124,7 +139,8 @@ final class StoredTier {
 
     /** Removes all objects. What is put from now on is checked as ever, but for what {@link LostObjects} excuses. */
     void lose() {
-        bucket.keys(prefix).forEach(bucket.memory().objects()::remove);
+        bucket.lose(prefix);
+        excuses.use(Excuse.LOST_OBJECTS);
         lost.add(everPut.keySet());
         isLost = true;
         lostEnd = coveredEnd();
@@ -199,6 +215,7 @@ final class StoredTier {
         if (head == null || name.compareTo(head.name()) > 0) {
             if (manifest.closed() && !lost.outranks(name)) {
                 isLost = false;
+                isReattached = false;
                 lostEnd = 0;
                 unsoundEnd = 0;
             }
@@ -210,12 +227,12 @@ final class StoredTier {
         Manifest before = binding;
         boolean continues = before != null
                 && !before.closed()
-                && (isRestored || (!manifest.closed() && generationOf(before) == generationOf(manifest)));
+                && (isRestored || (!manifest.closed() && (isReattached || generationOf(before) == generationOf(manifest))));
         if (before != null && continues) {
             checkExtends(manifest, before);
         }
         boolean isNewStart = manifest.startOffset() > oracle.released();
-        if (!oracle.mayStartAt(manifest.startOffset()) && (isRestored || !isAbandoned)) {
+        if (!oracle.mayStartAt(manifest.startOffset()) && (isRestored || !excuses.useIf(Excuse.DELETED_TIER, isAbandoned))) {
             throw violation(
                     TierRule.R5,
                     manifest.name() + " starts at " + manifest.startOffset()
@@ -304,7 +321,7 @@ final class StoredTier {
 
     private void checkPart(Extent part) {
         counts.add(TierCoverage.PARTS, 1);
-        if (isRestored || isAbandoned) {
+        if (excuses.useIf(Excuse.TIER_TAKEN_OVER, isRestored) || excuses.useIf(Excuse.DELETED_TIER, isAbandoned)) {
             return;
         }
         long next = part.baseOffset();

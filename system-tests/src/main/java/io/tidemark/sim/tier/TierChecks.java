@@ -60,6 +60,13 @@ final class TierChecks implements Topics, SimBucket.Observer {
         return List.copyOf(logs.values());
     }
 
+    /** Those of the topic that ZooKeeper has. */
+    List<TieredLog> logsOf(String topic) {
+        return logs.values().stream()
+                .filter(log -> log.partition().topic().equals(topic) && log.recorded() != null)
+                .toList();
+    }
+
     Optional<TieredLog> log(TopicPartition partition) {
         return Optional.ofNullable(logs.get(partition));
     }

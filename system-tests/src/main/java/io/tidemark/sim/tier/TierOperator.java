@@ -1,18 +1,21 @@
 package io.tidemark.sim.tier;
 
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.TierRestore;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.server.tier.TierFeature;
+import io.tidemark.sim.SimBucket;
 import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.TierFault;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.TierStatus;
 import io.tidemark.tiering.format.Manifest;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -64,25 +67,29 @@ public final class TierOperator {
         attempt(offset);
     }
 
-    /**
-     * After a purge each replica has only its local log. So a new generation may begin below the log of its next leader, whose tier is then
-     * stuck until an operator trims it. So is that of a switched mirror whose restart a restore of ZooKeeper has forgotten.
-     */
-    void closeKnownGap() {
-        checks.log(partition).map(TieredLog::stored).ifPresent(stored -> {
-            Manifest head = stored.head();
-            if (isIdle()
-                    && head != null
-                    && status().filter(TierOperator::isStuck).isPresent()) {
-                Collection<Long> purgedEnds =
-                        stored.ends().headMap(head.name().writer().generation()).values();
-                boolean mayHaveRestarted = cluster.checks().wasRestored() && log().isSwitchedMirror();
-                leader().map(leader -> leader.log().startOffset())
-                        .filter(start -> start > head.endOffset())
-                        .filter(start -> mayHaveRestarted || purgedEnds.stream().anyMatch(end -> end >= start))
-                        .ifPresent(this::trimTo);
-            }
-        });
+    /** The runbook for a tier that contradicts the log after a restore of ZooKeeper. Returns whether there is nothing left to do. */
+    boolean reattach(SimBucket bucket) {
+        PartitionState state = log().recorded();
+        if (state == null || !state.tier().isTiered()) {
+            return true;
+        }
+        if (cluster.currentLeader(partition).isPresent()
+                && stuckReason().contains("does not continue")
+                && log().mayHaveDiverged(state)) {
+            List<TieredLog> logs = checks.logsOf(partition.topic());
+            logs.forEach(log -> log.stored().reattaching());
+            log().excuses().use(Excuse.DIVERGED_TIER);
+            TierRestore wanted = RestoreRequest.reattaching(logs, bucket);
+            cluster.world().note(() -> "operator attaches " + partition.topic() + " to its tier again");
+            cluster.ask(token -> new ClusterEvent.TierRestoreRequested(token, wanted, ClusterEvent.Effect.APPLIED));
+        }
+        return cluster.currentLeader(partition)
+                .flatMap(leader -> leader.tier().range())
+                .isPresent();
+    }
+
+    private String stuckReason() {
+        return status().filter(TierOperator::isStuck).map(TierStatus::reason).orElse("");
     }
 
     private void attempt(long wanted) {
@@ -140,11 +147,17 @@ public final class TierOperator {
         if (log().recorded() == null || !log().stored().isLost()) {
             return;
         }
-        String reason =
-                status().filter(TierOperator::isStuck).map(TierStatus::reason).orElse("");
+        String reason = stuckReason();
+        if (reason.contains("has lost")) {
+            cluster.currentLeader(partition).ifPresent(this::checkEvictsNothing);
+        }
         Matcher advice = TRIM_ADVICE.matcher(reason);
         if (advice.find()) {
             long offset = Long.parseLong(advice.group(1));
+            if (offset > log().stored().unsoundEnd() && !log().oracle().mayStartAt(offset)) {
+                throw TierRule.R5.violation(partition + " has lost nothing above " + log().stored().unsoundEnd()
+                        + ", and its status says: " + reason);
+            }
             if (isIdle() || offset > decidedOffset) {
                 counts.add(TierCoverage.DECISIONS, 1);
                 decidedOffset = offset;
@@ -155,6 +168,13 @@ public final class TierOperator {
             ask(TierFault.Change.DISABLE);
         }
         probe.after(LOOK_INTERVAL, this::decide);
+    }
+
+    private void checkEvictsNothing(Partition leader) {
+        if (leader.tier().endOffset() > leader.tier().logStartOffset()) {
+            throw TierRule.R2.violation(
+                    partition + " is known to have lost objects, and may evict up to " + leader.tier().endOffset());
+        }
     }
 
     /** As the broker that ZooKeeper names as the leader has it. */

@@ -11,6 +11,7 @@ import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.TierSettings;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -85,9 +86,13 @@ public final class TierSetup {
 
     /** Whether ZooKeeper has that override of the topic as true. */
     static boolean isSet(SimCluster cluster, String topic, String key) {
+        return Boolean.parseBoolean(overrides(cluster, topic).get(key));
+    }
+
+    /** As ZooKeeper has them. */
+    static Map<String, String> overrides(SimCluster cluster, String topic) {
         ZkNode node = Objects.requireNonNull(
                 cluster.zooKeeper().tree().get(ZkPaths.topicConfig(topic)).value());
-        return Boolean.parseBoolean(
-                ZkCodec.decodeTopicConfig(topic, node.data()).orThrow().get(key));
+        return ZkCodec.decodeTopicConfig(topic, node.data()).orThrow();
     }
 }

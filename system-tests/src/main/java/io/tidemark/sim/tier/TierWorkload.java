@@ -22,11 +22,11 @@ import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.TierStatus;
 import io.tidemark.tiering.format.Manifest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +74,13 @@ public final class TierWorkload {
 
     /** The checks no longer observe the replicas of a deleted topic. */
     private void acknowledging(int brokerId, TopicPartition partition, long offset, String value) {
-        if (cluster.checks().recorded(partition) != null) {
+        if (!excuses(Excuse.DELETED_TIER, cluster.checks().recorded(partition) == null)) {
             cluster.acknowledging(brokerId, partition, offset, value);
         }
+    }
+
+    private boolean excuses(Excuse excuse, boolean hasCause) {
+        return cluster.checks().excuses().useIf(excuse, hasCause);
     }
 
     public SimStore store() {
@@ -112,6 +116,19 @@ public final class TierWorkload {
         return checks;
     }
 
+    /** After a restore of ZooKeeper, lets time pass in a healed cluster until each leader continues its tier, if need be by the runbook. */
+    public void reattach(BooleanSupplier isHopeless) {
+        if (!cluster.checks().wasRestored()) {
+            return;
+        }
+        List<TierOperator> operators = checks.logs().stream()
+                .map(log -> new TierOperator(cluster, checks, log.partition(), plan, counts))
+                .toList();
+        await(cluster, TierRule.R10, () -> Optional.of("a leader does not continue its tier after the restore")
+                .filter(problem -> !isHopeless.getAsBoolean()
+                        && !operators.stream().allMatch(each -> each.reattach(store.bucket()))));
+    }
+
     /** Creates the additional topic, in a cluster that runs. */
     public void prepare() {
         counts.add(TierCoverage.RUNS, 1);
@@ -137,11 +154,8 @@ public final class TierWorkload {
         reader.stop();
     }
 
-    /** Present if a tier is stuck until an operator announces a restore of ZooKeeper, or takes it back from a forgotten epoch. */
+    /** Present if a tier is stuck until an operator takes it back from a forgotten epoch. */
     public Optional<Excuse> whyOperatorIsNeeded() {
-        if (checks.logs().stream().anyMatch(TieredLog::hasDiverged)) {
-            return Optional.of(Excuse.DIVERGED_TIER);
-        }
         return cluster.checks().mayRepeatEpochs() && checks.logs().stream().anyMatch(this::isLeaderFenced)
                 ? Optional.of(Excuse.FENCED_TIER)
                 : Optional.empty();
@@ -160,19 +174,15 @@ public final class TierWorkload {
 
     /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
     public void finish() {
-        List<TierOperator> operators = new ArrayList<>(List.of(operator));
-        checks.logs().stream()
-                .filter(TieredLog::isSwitchedMirror)
-                .forEach(log -> operators.add(new TierOperator(cluster, checks, log.partition(), plan, counts)));
-        await(cluster, TierRule.R10, () -> {
-            operators.forEach(TierOperator::closeKnownGap);
-            return unsettled();
+        await(cluster, TierRule.R10, this::unsettled);
+        store.wear().needlessPut().ifPresent(key -> {
+            throw TierRule.R10.violation(key + " is put again, which adds a version in a versioned bucket");
         });
         Probe probe = new Probe(cluster, LAST_READER);
         for (TieredLog log : checks.logs()) {
             // The last reader of the history has read the others.
             if (log.recorded() != null
-                    && !(log.isIntact() && log.partition().topic().equals(SimCluster.PARTITION.topic()))) {
+                    && !(cluster.checks().isIntact(log.partition()) && log.partition().topic().equals(SimCluster.PARTITION.topic()))) {
                 readAll(log, probe);
             }
         }
@@ -181,8 +191,15 @@ public final class TierWorkload {
             case HUNG_STORE -> first.ifPresent(log -> playOutages(probe));
             case RESTORE -> first.ifPresent(log -> new SecondCluster(cluster, store, checks, counts).play());
             case LONG_OUTAGE -> first.ifPresent(log -> playLongOutage(probe));
+            case ABSENT_FOLLOWER -> first.ifPresent(log -> new AbsentFollower(cluster, store, log).play());
+            case GAP -> first.ifPresent(log -> playGap(log, probe));
             case NONE -> {}
         }
+    }
+
+    private void playGap(TieredLog log, Probe probe) {
+        new Gaps(cluster, store, log, probe).play(new TierOperator(cluster, checks, log.partition(), plan, counts));
+        readAll(log, probe);
     }
 
     /** Only brokers that monitor each other hand over. */
@@ -208,7 +225,10 @@ public final class TierWorkload {
             return;
         }
         if (!plan.retention().equals(TierPlan.Limit.NONE)) {
-            outages.retain(TRIMMED, plan.retention(), operator);
+            // A restore moves the wall clock by a minute, which retention ignores in a broker that kept running.
+            if (plan.retention().bytes() > 0 || !cluster.checks().wasRestored()) {
+                outages.retain(TRIMMED, plan.retention());
+            }
         } else if (!TierSetup.isSet(cluster, TRIMMED.topic(), TierSetup.COPY_DISABLE)) {
             outages.replicate(TRIMMED, operator);
         }
@@ -252,9 +272,7 @@ public final class TierWorkload {
     private Optional<String> unsettled(TieredLog log) {
         PartitionState state = log.recorded();
         Manifest head = log.stored().head();
-        if (state == null
-                && !log.partition().equals(TRIMMED)
-                && cluster.checks().wasRestored()) {
+        if (excuses(Excuse.FORGOTTEN_TIER, state == null && !log.partition().equals(TRIMMED) && cluster.checks().wasRestored())) {
             // The backup lacks the partition, and nothing sweeps an unknown one.
             return Optional.empty();
         }
@@ -300,6 +318,7 @@ public final class TierWorkload {
         long unstableBytes = state.mirror().isMirror()
                 ? leader.log().bytesBehindEnd(leader.view().lastStableOffset())
                 : 0;
+        excuses(Excuse.UNSTABLE_TAIL, plan.local().bytes() > 0 && unstableBytes > plan.local().bytes());
         long mostBytes = Math.max(plan.local().bytes(), unstableBytes) + 2L * TierSetup.SEGMENT_BYTES;
         return state.replicas().stream()
                 .filter(id -> plan.local().bytes() > 0

@@ -1,7 +1,6 @@
 package io.tidemark.sim.tier;
 
 import io.tidemark.core.runtime.KafkaStorageException;
-import io.tidemark.model.ActiveProducer;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TierState;
 import io.tidemark.model.TopicPartition;
@@ -12,14 +11,13 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimProcess;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.ReplicaMirror;
-import io.tidemark.sim.check.TxnMark;
 import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.format.Manifest;
 import io.tidemark.tiering.format.TierKeys;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -29,14 +27,21 @@ import org.jspecify.annotations.Nullable;
 
 /** One tiered partition: its replicas are checked against its objects after each event (R2, R4, R7). */
 final class TieredLog {
+    private static final int NEVER = Integer.MAX_VALUE;
+
     private final SimCluster cluster;
     private final TopicPartition partition;
     private final Counts counts;
     private final LogOracle oracle;
     private final StoredTier stored;
     private final SortedMap<Integer, Seen> seen = new TreeMap<>();
-    private final NavigableMap<Long, BatchMark> committed = new TreeMap<>();
-    private boolean hasDiverged;
+    private final CommittedBatches committed = new CommittedBatches();
+    private final SortedSet<Integer> generationsWithParts = new TreeSet<>();
+    private int committedBatches;
+
+    /** The first leader epoch in which a leader has served without tiered records, until the tier prevails. */
+    private int divergedEpoch = NEVER;
+
     private long highestRecordedStart;
 
     /** What was last seen of a replica. */
@@ -44,6 +49,7 @@ final class TieredLog {
         private @Nullable PartitionView view;
         private int generation = -1;
         private int batches;
+        private int committedBatches;
         private long start;
         private long end;
         private boolean hadMinIsr;
@@ -58,7 +64,7 @@ final class TieredLog {
         this.counts = counts;
         this.oracle = new LogOracle(retention);
         this.stored =
-                new StoredTier(partition, new TierKeys(first.topicId(), partition.partition()), bucket, oracle, counts);
+                new StoredTier(partition, new TierKeys(first.topicId(), partition.partition()), bucket, oracle, counts, cluster.checks().excuses());
     }
 
     TopicPartition partition() {
@@ -87,35 +93,40 @@ final class TieredLog {
                 state == null ? 0 : state.tier().startOffset());
     }
 
-    boolean isSwitchedMirror() {
-        PartitionState state = recorded();
-        return state != null && state.mirror().isSwitched();
-    }
-
     /** Whether ZooKeeper no longer has that generation, or has the settings that end it. */
     boolean isPurged(int generation) {
         PartitionState state = recorded();
         return state == null
-                || state.tier().generation() != generation
+                || (state.tier().generation() != generation && !stored.isReattached())
                 || !TierSetup.isSet(cluster, partition.topic(), TierSetup.ENABLE);
     }
 
-    /** Whether no committed batch was lost, so that {@link #committed} is the log. */
-    boolean isIntact() {
-        return recorded() != null && !cluster.checks().excusesLoss(partition, Excuse.LOSS_IN_TIERED_LOG);
+    Excuses excuses() {
+        return cluster.checks().excuses();
     }
 
-    /** Whether a leader that could not detect a restore of ZooKeeper has served without tiered records. */
-    boolean hasDiverged() {
-        return hasDiverged;
+    /** Whether the topic is deleted, so that its replicas are no longer observed, for a check that is then skipped. */
+    boolean excusesDeleted() {
+        return excuses().useIf(Excuse.DELETED_TIER, recorded() == null);
     }
 
-    /** By base offset, all batches that were ever committed. */
-    NavigableMap<Long, BatchMark> committed() {
-        cluster.checks()
-                .committed(partition, committed.size())
-                .forEach(batch -> committed.put(batch.baseOffset(), batch));
+    /** Whether a leader that could not detect a restore of ZooKeeper may have served without tiered records. */
+    boolean mayHaveDiverged(PartitionState state) {
+        return cluster.checks().unawareEpoch(partition) > state.tier().lossEpoch();
+    }
+
+    CommittedBatches committed() {
+        List<BatchMark> added = cluster.checks().committed(partition, committedBatches);
+        added.forEach(committed::add);
+        committedBatches += added.size();
         return committed;
+    }
+
+    /** The batch with that offset which a binding manifest has named. */
+    Optional<BatchMark> tiered(long offset) {
+        return Optional.ofNullable(stored.bound().floorEntry(offset))
+                .map(Map.Entry::getValue)
+                .filter(batch -> batch.lastOffset() >= offset);
     }
 
     void afterEvent() {
@@ -127,6 +138,7 @@ final class TieredLog {
         if (stored.binding(recorded.tier().generation()) == null) {
             stored.ends().forEach((generation, end) -> oracle.release(isPurged(generation) ? end : 0));
         }
+        onRecorded(recorded.tier());
         highestRecordedStart = Math.max(highestRecordedStart, recorded.tier().startOffset());
         if (!oracle.mayStartAt(highestRecordedStart)) {
             throw TierRule.R5.violation("ZooKeeper starts " + partition + " at " + highestRecordedStart
@@ -143,12 +155,35 @@ final class TieredLog {
         }
     }
 
+    private void onRecorded(TierState tier) {
+        if (tier.hasHadParts()) {
+            generationsWithParts.add(tier.generation());
+        }
+        if (tier.lossEpoch() > divergedEpoch) {
+            cluster.checks()
+                    .tierPrevails(partition, divergedEpoch, tier.lossEpoch(), batch -> tiered(batch.baseOffset())
+                            .filter(batch::isSame)
+                            .isPresent());
+            divergedEpoch = NEVER;
+        }
+    }
+
+    /** With what a leader commits after an unclean election has deposed it, which the other checks leave out. */
+    private void followCommitted(ReplicaMirror mirror, PartitionView view, Seen last) {
+        List<BatchMark> batches = mirror.batches();
+        while (last.committedBatches < batches.size()
+                && batches.get(last.committedBatches).lastOffset() < view.highWatermark()) {
+            committed.add(batches.get(last.committedBatches++));
+        }
+    }
+
     // The same view means that nothing moved.
     @SuppressWarnings("ReferenceEquality")
     private void follow(ReplicaMirror mirror, PartitionView view, PartitionState state, Seen last) {
         if (last.generation != mirror.generation()) {
             last.generation = mirror.generation();
             last.batches = 0;
+            last.committedBatches = 0;
             last.areProducersChecked = false;
         }
         SimProcess process = cluster.machine(mirror.brokerId()).process();
@@ -160,6 +195,7 @@ final class TieredLog {
             while (last.batches < batches.size()) {
                 oracle.written(batches.get(last.batches++));
             }
+            followCommitted(mirror, view, last);
         } else if (state.leader() == mirror.brokerId()
                 && state.tier().lossEpoch() >= 0
                 && last.waitedInEpoch != state.leaderEpoch()) {
@@ -192,8 +228,7 @@ final class TieredLog {
         last.ledIn = mirror.leads() ? view.leaderEpoch() : -1;
         last.end = mirror.logEnd();
         if (!last.areProducersChecked && start > 0 && !mirror.batches().isEmpty()) {
-            last.areProducersChecked = true;
-            checkProducers(mirror);
+            last.areProducersChecked = checkProducers(mirror);
         }
         if (mirror.leads()) {
             long believed =
@@ -202,10 +237,23 @@ final class TieredLog {
                 throw TierRule.R2.violation(who(mirror) + " may evict up to " + believed
                         + ", but later writers need to keep only what is below " + tierEnd);
             }
+            checkAgainstZooKeeper(mirror, state, believed);
             Manifest binding = stored.binding(generation);
             if (binding != null && view.leaderEpoch() >= binding.name().writer().leaderEpoch()) {
                 checkContinues(mirror, state, binding);
             }
+        }
+    }
+
+    private void checkAgainstZooKeeper(ReplicaMirror leader, PartitionState state, long evictsBelow) {
+        TierState tier = state.tier();
+        if (tier.isTiered() && evictsBelow > oracle.released() && !generationsWithParts.contains(tier.generation())) {
+            throw TierRule.R2.violation(
+                    who(leader) + " may evict up to " + evictsBelow + ", and ZooKeeper knows of no parts");
+        }
+        if (leader.logEnd() < tier.startOffset() && !isPurged(tier.generation()) && !mayHaveDiverged(state)) {
+            throw TierRule.R5.violation(who(leader) + " leads with a log that ends at " + leader.logEnd()
+                    + ", below the recorded start " + tier.startOffset());
         }
     }
 
@@ -223,11 +271,10 @@ final class TieredLog {
         long known = Math.max(stored.coveredEnd(), oracle.givenUp());
         if (!tier.hasHadParts()
                 || isPurged(tier.generation())
-                || cluster.checks().wasRestored()
                 || leader.startOffset() <= known) {
             return;
         }
-        if (leader.startOffset() > tier.startOffset()) {
+        if (leader.startOffset() > (cluster.checks().wasRestored() ? highestRecordedStart : tier.startOffset())) {
             throw TierRule.R5.violation(who(leader) + " has deleted the records below " + leader.startOffset()
                     + ", but the tier ends at " + stored.coveredEnd() + " and ZooKeeper has the start "
                     + tier.startOffset());
@@ -238,14 +285,11 @@ final class TieredLog {
     /** R4 holds for the losses that a controller knows of. The objects are still checked after any other. */
     private void checkContinues(ReplicaMirror leader, PartitionState state, Manifest binding) {
         Optional<String> lack = lack(leader, binding);
-        if (lack.isPresent()
-                && cluster.checks().unawareEpoch(partition) <= state.tier().lossEpoch()) {
+        if (lack.isPresent() && !mayHaveDiverged(state)) {
             throw TierRule.R4.violation(who(leader) + " leads " + lack.get());
         }
-        if (lack.isPresent() && !hasDiverged) {
-            hasDiverged = true;
-            // What this leader commits is dropped for the tier's records once the restore is known.
-            cluster.checks().divergedFromTier(partition);
+        if (excuses().useIf(Excuse.DIVERGED_TIER, lack.isPresent())) {
+            divergedEpoch = Math.min(divergedEpoch, state.leaderEpoch());
         }
     }
 
@@ -264,58 +308,19 @@ final class TieredLog {
                 : Optional.of("without the tiered " + tiered.text() + " of epoch " + tiered.epoch());
     }
 
-    /** A replica knows the producers of the batches that only the tier has. Trims, retention and lost objects may make it forget them. */
-    private void checkProducers(ReplicaMirror mirror) {
+    /** Returns false if it has to be repeated, as for a last batch that is not committed yet. */
+    private boolean checkProducers(ReplicaMirror mirror) {
         BatchMark last = mirror.batches().get(mirror.batches().size() - 1);
         Optional<Partition> replica = replica(mirror);
-        if (!isIntact() || oracle.released() > 0 || replica.isEmpty() || mirror.logEnd() != last.lastOffset() + 1) {
-            return;
+        if (replica.isEmpty() || mirror.logEnd() != last.lastOffset() + 1 || !committed().contains(last)) {
+            return false;
         }
-        BatchMark agreed = committed().get(last.baseOffset());
-        // A batch that is not committed yet is judged when it is, unless more have followed.
-        if (agreed == null || !agreed.isSame(last)) {
-            Objects.requireNonNull(seen.get(mirror.brokerId())).areProducersChecked = false;
-            return;
-        }
-        SortedMap<Long, Long> known = new TreeMap<>();
-        SortedMap<Long, Long> expected = new TreeMap<>();
-        SortedSet<Long> transactional = new TreeSet<>();
-        for (BatchMark batch : committed.headMap(last.baseOffset(), true).values()) {
-            TxnMark mark = batch.transaction();
-            long id = batch.details().producerId();
-            if (mark != null) {
-                transactional.add(id);
-                expected.merge(
-                        id,
-                        mark.isControl() ? -1 : batch.baseOffset(),
-                        (open, next) -> open < 0 || next < 0 ? next : open);
-            } else if (id >= 0) {
-                expected.put(id, (long) batch.details().lastSequence());
-            }
-        }
-        List<ActiveProducer> producers;
         try {
-            producers = replica.get().log().transactions().producers();
+            new ProducerCheck(this, mirror).check(replica.get().log().transactions().producers());
         } catch (KafkaStorageException fenced) {
             // Its disk has failed. The log is checked again when the next process has loaded it.
-            return;
         }
-        for (ActiveProducer each : producers) {
-            long id = each.producer().id();
-            known.put(id, transactional.contains(id) ? each.openTxnFirstOffset() : each.lastSequence());
-        }
-        expected.keySet().removeIf(id -> !known.containsKey(id) && mayBeLost(id, last));
-        if (!known.equals(expected)) {
-            throw TierRule.R7.violation(who(mirror) + " has these last sequences or open transactions by producer: "
-                    + known + ", not " + expected);
-        }
-    }
-
-    /** Whether all that the producer has written up to that batch lies in a tier that has lost objects. */
-    private boolean mayBeLost(long producerId, BatchMark last) {
-        return committed.headMap(last.baseOffset(), true).values().stream()
-                .noneMatch(batch ->
-                        batch.details().producerId() == producerId && batch.lastOffset() >= stored.unsoundEnd());
+        return true;
     }
 
     private Optional<Partition> replica(ReplicaMirror mirror) {

@@ -47,11 +47,6 @@ final class TxnLog {
         this.records = new TxnRecords(topic);
     }
 
-    /** False once the log has diverged from its tier: what is committed is then not tracked, and the run is not judged. */
-    private boolean isTracked() {
-        return !cluster.hadUnclean(partition);
-    }
-
     long startOffset() {
         return records.startOffset;
     }
@@ -61,7 +56,7 @@ final class TxnLog {
     }
 
     void afterEvent() {
-        if (isTracked() && lineage.follow(this::onLoss, this::apply)) {
+        if (lineage.follow(this::onLoss, this::apply)) {
             records.open.values().stream()
                     .filter(entry -> isJudged(transactionOf(entry)))
                     .forEach(entry -> ledger.checkOpen(transactionOf(entry), entry.producer, partition));
@@ -70,7 +65,7 @@ final class TxnLog {
         for (ReplicaMirror mirror : cluster.mirrors().of(partition)) {
             records.startOffset = Math.max(records.startOffset, ofTier.orElse(mirror.startOffset()));
         }
-        if (isTracked() && !records.open.isEmpty()) {
+        if (!records.open.isEmpty()) {
             cluster.mirrors().of(partition).forEach(this::checkStableOffset);
         }
     }
@@ -143,9 +138,6 @@ final class TxnLog {
 
     /** @param mayBeOld whether the read may be of the log as it was before a loss */
     private int checkRead(String reader, long from, long to, List<RecordMark> read, boolean mayBeOld) {
-        if (!isTracked()) {
-            return 0;
-        }
         long next = from;
         for (RecordMark record : read) {
             Entry entry = records.all.get(record.offset());

@@ -7,6 +7,7 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.Trace;
 import io.tidemark.sim.plan.FaultMix;
 import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.PlanText;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.tier.TierCoverage;
 import java.util.EnumSet;
@@ -82,6 +83,36 @@ final class TierRunTest {
     })
     void shouldFindAPlantedFaultThatNeedsAFailingStore(SafetyRule waived, String check, long recorded) {
         shouldFindAPlantedFault(waived, check, 10, recorded);
+    }
+
+    // R2, R5, R8, R10. Only the plans are run that have what the fault needs.
+    // Fails if: the named check is removed
+    @ParameterizedTest
+    @CsvSource({
+        "PARTS_ARE_RECORDED_FIRST, HeadCoversEvicted, tiering, 1",
+        "LOSS_STOPS_EVICTION, HeadCoversEvicted, lose-objects, 26",
+        "FOLLOWER_KEEPS_LAST_COPY, HeadCoversEvicted, finale absent-follower, 4",
+        "RESTART_ASKS_THE_STORE, HeadCoversEvicted, finale absent-follower, 4",
+        "LOSS_KEEPS_RECORDED_START, LogStartIsTrue, finale gap, 41",
+        "EARLIEST_NEEDS_NO_STORE, ServesWithoutStore, finale hung-store, 8",
+        "LEVEL_FOLLOWER_NEEDS_NO_STORE, ServesWithoutStore, finale absent-follower, 4",
+        "LOST_PARTS_ARE_UPLOADED, TiersSettle, lose-objects, 26",
+        "REPLICA_STORES_DELETION, TiersSettle, finale gap, 12",
+        "NEW_TIER_OWES_NO_EVICTED, TiersSettle, finale gap, 12",
+        "SWEEP_SKIPS_DELETED_KEYS, TiersSettle, finale gap, 12",
+        "OBJECT_IS_PUT_ONCE, TiersSettle, tiering, 1"
+    })
+    void shouldFindAPlantedFaultInAPlanWith(SafetyRule waived, String check, String words, long recorded) {
+        Mix planted = TIERED.with(SafetyRules.without(waived));
+
+        Optional<SimPlan> found = LongStream.range(recorded, recorded + 400)
+                .mapToObj(seed -> FaultMix.draw(seed, planted))
+                .filter(plan -> PlanText.write(plan).contains(words))
+                .filter(plan -> new SimRun(plan, Trace.OFF).run().violated().equals(Optional.of(check)))
+                .findFirst();
+
+        assertThat(found).as("%s in 400 seeds from %d", check, recorded).isPresent();
+        System.out.println(waived + " is found with seed " + found.orElseThrow().seed());
     }
 
     // Fails if: the store draws from anything but the run's randomness

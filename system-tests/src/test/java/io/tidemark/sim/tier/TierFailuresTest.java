@@ -24,6 +24,7 @@ import io.tidemark.sim.client.ClientObserver;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.client.Workload;
 import io.tidemark.sim.client.WorkloadSettings;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.TierFault;
 import io.tidemark.sim.plan.TxnClientPlan;
@@ -105,7 +106,7 @@ final class TierFailuresTest {
                         .status(PARTITION)
                         .map(TierStatus::state))
                 .contains(TierStatus.State.STUCK);
-        assertThat(rig.tiers.whyOperatorIsNeeded()).isPresent();
+        assertThat(rig.cluster.checks().excuses().used()).contains(Excuse.DIVERGED_TIER);
         assertThat(rig.head().endOffset()).isEqualTo(20);
 
         rig.cluster.start(1);

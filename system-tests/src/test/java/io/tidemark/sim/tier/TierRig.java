@@ -55,10 +55,14 @@ final class TierRig {
 
     /** @param settings of the topic, as {@code key=value} */
     TierRig(String... settings) {
+        this(SafetyRules.ALL, settings);
+    }
+
+    TierRig(SafetyRules rules, String... settings) {
         SimWorld world = new SimWorld(1, Trace.lastLines(60));
         ClusterShape shape =
                 ClusterShape.read(Words.ofLine("brokers 3 session 1s lag 400ms").get(0));
-        SimSettings brokers = SimRun.settings(shape, SafetyRules.ALL);
+        SimSettings brokers = SimRun.settings(shape, rules);
         store = TierSetup.store(world, PLAN);
         cluster = new SimCluster(
                 world,
