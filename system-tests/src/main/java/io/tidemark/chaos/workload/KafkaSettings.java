@@ -66,6 +66,9 @@ final class KafkaSettings {
             settings.put("heartbeat.interval.ms", millis(GroupPlan.HEARTBEAT));
         } else {
             settings.put("group.protocol", "consumer");
+            // This client's timeout includes connecting, and it disconnects when that is over. With the usual one, it
+            // would never get a request through where the handshakes of TLS and SASL are slow.
+            settings.put("request.timeout.ms", millis(GroupPlan.REBALANCE_TIMEOUT));
         }
         return settings;
     }
