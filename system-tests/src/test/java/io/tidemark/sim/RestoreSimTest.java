@@ -2,6 +2,7 @@ package io.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.coordination.cluster.RestoreFence;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.core.checkpoint.ClusterMarkFiles;
 import io.tidemark.core.config.TruncationMode;
@@ -139,6 +140,30 @@ final class RestoreSimTest {
 
         assertThat(Duration.ofNanos(cluster.world().clock().monotonicNs() - electedNs))
                 .isCloseTo(Duration.ofSeconds(seconds), Duration.ofMillis(50));
+    }
+
+    // Fails if: a broker that has started gets no more time than an absent one
+    @Test
+    void shouldWaitLongerForTheLogOfABrokerThatHasStarted() {
+        SimZooKeeperBackups backups = new SimZooKeeperBackups(cluster);
+        backups.backup();
+        lead(2);
+        write(2, "in no mark");
+        cluster.brokerIds().forEach(cluster::crash);
+        backups.restore();
+        cluster.run(Duration.ofSeconds(10));
+
+        cluster.start(2);
+        Runnable release = levers.hold(MessageKind.LOG_ENDS, 2, 2);
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(isFenced()).isFalse();
+        release.run();
+
+        cluster.await("the restore is detected", this::isFenced, LIMIT);
+    }
+
+    private boolean isFenced() {
+        return RestoreFence.isFenced(Objects.requireNonNull(cluster.checks().recorded(SimCluster.PARTITION)));
     }
 
     private void lead(int id) {

@@ -29,6 +29,9 @@ final class LogSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(LogSurvey.class);
     private static final Duration RETRY = Duration.ofMillis(100);
 
+    /** So many times the wait for absent brokers. A process that has just started may take seconds for its first call. */
+    private static final int WAITS_FOR_STARTED = 5;
+
     private final ControllerPorts ports;
     private final ClusterState loaded;
     private final Consumer<Boolean> done;
@@ -36,6 +39,7 @@ final class LogSurvey {
     private final SortedMap<Integer, List<BrokerCommands.LogQuery>> unanswered = new TreeMap<>();
     private SortedMap<Integer, BrokerRegistration> registered = new TreeMap<>();
     private Cancellable deadline = () -> {};
+    private boolean waitsForAbsent = true;
     private boolean over;
 
     /** @param done is told whether a log is ahead of ZooKeeper */
@@ -46,15 +50,16 @@ final class LogSurvey {
         this.watch = BrokerWatch.ofRegistrations(ports.session(), Runnable::run, this::onRegistrations);
     }
 
-    void start(Duration longestWait) {
+    void start(Duration waitForAbsent) {
         loaded.topics().values().forEach(topic -> topic.partitions().values().forEach(each -> add(each.state())));
         if (unanswered.isEmpty()) {
             finish(false);
             return;
         }
-        deadline = ports.loop().schedule(longestWait, () -> {
-            LOG.info("starting without the log ends of brokers {}", unanswered.keySet());
-            finish(false);
+        deadline = ports.loop().schedule(waitForAbsent, () -> {
+            waitsForAbsent = false;
+            deadline = ports.loop().schedule(waitForAbsent.multipliedBy(WAITS_FOR_STARTED - 1), this::proceed);
+            proceedUnlessAwaiting();
         });
         watch.start();
     }
@@ -86,6 +91,7 @@ final class LogSurvey {
         now.values().stream()
                 .filter(broker -> !broker.equals(before.get(broker.id())))
                 .forEach(this::ask);
+        proceedUnlessAwaiting();
     }
 
     private void ask(BrokerRegistration broker) {
@@ -106,12 +112,30 @@ final class LogSurvey {
         } else if (answer == null || answer.brokerEpoch() != broker.brokerEpoch()) {
             // A process that has not registered yet has not compared its mark either.
             ports.loop().schedule(RETRY, () -> ask(broker));
+        } else if (isRecorded(broker)) {
+            finish(false);
         } else {
             unanswered.remove(broker.id());
-            if (unanswered.isEmpty() || hasKeptRunning(broker)) {
-                finish(false);
-            }
+            proceedUnlessAwaiting();
         }
+    }
+
+    private void proceedUnlessAwaiting() {
+        if (unanswered.keySet().stream().noneMatch(id -> waitsForAbsent || hasStarted(id))) {
+            proceed();
+        }
+    }
+
+    private boolean hasStarted(int brokerId) {
+        BrokerRegistration broker = registered.get(brokerId);
+        return brokerId == ports.brokerId() || (broker != null && !isRecorded(broker));
+    }
+
+    private void proceed() {
+        if (!unanswered.isEmpty()) {
+            LOG.info("starting without the log ends of brokers {}", unanswered.keySet());
+        }
+        finish(false);
     }
 
     private boolean isAhead(BrokerCommands.LogEndAnswer end) {
@@ -119,7 +143,7 @@ final class LogSurvey {
         return known != null && end.present() && end.lastEpoch() > known.state().leaderEpoch();
     }
 
-    private boolean hasKeptRunning(BrokerRegistration broker) {
+    private boolean isRecorded(BrokerRegistration broker) {
         Incarnation recorded = loaded.incarnations().get(broker.id());
         return recorded != null && recorded.registration().processNonce() == broker.processNonce();
     }
