@@ -46,6 +46,7 @@ abstract class Application {
             }
             case DIE -> {
                 group.members.remove(this);
+                group.ended.add(this);
                 client.life.die();
             }
         }

@@ -6,6 +6,7 @@ import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.Describe;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Failed;
 import io.tidemark.model.TopicPartition;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operator's tool. It fetches the group's offsets at any broker, which may be a deposed coordinator. It also tries to delete the group
- * and to reset an offset, which succeed while the group is empty.
+ * and to reset an offset, which succeed while the group is empty, and sends a late commit for each member that was removed.
  */
 final class Observer {
     private static final int LONGEST_PAUSE_MS = 400;
@@ -40,7 +41,22 @@ final class Observer {
         var unused = client.life.after(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MS)), this::turn);
     }
 
+    private void commitAsRemovedMembers() {
+        for (Application member : List.copyOf(group.ended)) {
+            Identity who = new Identity(member.memberId(), null);
+            GroupImage image = group.checks.image();
+            if (image.epoch() > 1 && !who.memberId().isEmpty() && !image.all(Value.class).containsKey(who.memberId())) {
+                group.ended.remove(member);
+                SortedMap<TopicPartition, Commit> offsets = new TreeMap<>();
+                offsets.put(SimCluster.PARTITION, new Commit(0, -1, "", null));
+                client.assume(-1);
+                client.submit(token -> new CommitOffsets(token, group.name, who, 1, offsets), response -> {});
+            }
+        }
+    }
+
     private void turn() {
+        commitAsRemovedMembers();
         if (group.isHealed()) {
             long askedNs = group.site.world().clock().monotonicNs();
             client.submit(token -> new Describe(token, group.name), response -> {

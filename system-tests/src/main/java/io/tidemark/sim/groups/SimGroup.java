@@ -22,6 +22,10 @@ final class SimGroup {
     final ClientSite site;
     final GroupChecks checks;
     final List<Application> members = new ArrayList<>();
+
+    /** The members that have ended, and of which no late commit has been sent yet. */
+    final List<Application> ended = new ArrayList<>();
+
     private final RunChecks cluster;
     private final SortedMap<TopicPartition, BitSet> delivered = new TreeMap<>();
 
