@@ -37,8 +37,13 @@ final class TxnMix {
                     .filter(fault -> mix.families().contains(fault.family()))
                     .forEach(fault -> faults.add(new TimedFault(atMs, fault)));
         }
+        List<TxnClientPlan> clients = added.clients();
+        if (mix.families().contains(FaultFamily.DISK) && random.oneIn(4)) {
+            // Early, so that the producers go on after it.
+            faults.add(new TimedFault(random.nextInt((int) plan.lengthMs()) / 2, added.blackout()));
+        }
         faults.sort(Comparator.comparingLong(TimedFault::atMs));
-        return plan.withFaults(faults).withTransactions(added.clients());
+        return plan.withFaults(faults).withTransactions(clients);
     }
 
     private List<TxnClientPlan> clients() {
@@ -59,8 +64,7 @@ final class TxnMix {
                 List.of(repeat(new Link(random.oneIn(2) ? writer() : draw.broker(), draw.broker()))),
                 List.of(onLink()),
                 List.of(hold()),
-                random.oneIn(3) ? List.of(new ProcessFault.Crash(draw.broker(), lastsMs())) : onCoordinator(),
-                random.oneIn(4) ? List.of(blackout()) : List.of());
+                random.oneIn(3) ? List.of(new ProcessFault.Crash(draw.broker(), lastsMs())) : onCoordinator());
     }
 
     private SimFault blackout() {

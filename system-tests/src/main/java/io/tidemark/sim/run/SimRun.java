@@ -153,6 +153,7 @@ public final class SimRun {
     /** Runs it to its end, or to the first violation. */
     public RunResult run() {
         try {
+            transactions.configure(plan);
             cluster.startAll(STARTED);
             tiers.ifPresent(TierWorkload::prepare);
             mirrors.ifPresentOrElse(this::playMirror, this::play);

@@ -17,6 +17,8 @@ import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Topics;
 import io.tidemark.sim.client.ClientSite;
+import io.tidemark.sim.plan.DiskFault;
+import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.txn.TxnResponse;
 import java.time.Duration;
@@ -71,6 +73,17 @@ public final class TxnWorkload {
         this.world = cluster.world();
         this.site = site;
         this.ledger = new Ledger(world, cluster.checks(), cluster.transactionPartitions());
+    }
+
+    /**
+     * Before the brokers start. Half of the plans without a power loss run with {@code transaction.flush.mode=async}: all rules but T8 hold
+     * there too, and more transactions fit into a run.
+     */
+    public void configure(SimPlan plan) {
+        boolean losesPower = plan.faults().stream().anyMatch(timed -> timed.fault() instanceof DiskFault.PowerLoss);
+        if (!plan.transactions().isEmpty() && !losesPower && plan.seed() % 2 != 0) {
+            cluster.brokerIds().forEach(id -> cluster.machine(id).configure("transaction.flush.mode", "async"));
+        }
     }
 
     /** Creates the clients' topics, unless that was done; before any backup of ZooKeeper, like the run's own topic. */
