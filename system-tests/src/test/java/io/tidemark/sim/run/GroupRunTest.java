@@ -40,7 +40,7 @@ final class GroupRunTest {
         "LOAD_APPLIES_TOMBSTONES, ShardEqualsLog, 1",
         "RESPONSE_WHEN_COMMITTED, OneAssignment, 1",
         "REVOCATION_IS_CONFIRMED, OneOwner, 4",
-        "LATE_HEARTBEAT_RELEASES_NOTHING, OneOwner, 1",
+        "LATE_HEARTBEAT_RELEASES_NOTHING, OneOwner, 31",
         "COMMIT_CHECKS_MEMBER, FencedCommits, 1",
         "INSTANCE_HAS_ONE_MEMBER, OneInstance, 1",
         "UNLOAD_RESPONDS_TO_ALL, RespondedOnce, 60",
