@@ -55,6 +55,12 @@ public final class GroupCompare implements Callable<Integer> {
     @Option(names = "--transactions", description = "measure small transactions instead of groups")
     private boolean transactions;
 
+    @Option(names = "--with-commits", description = "with --transactions: then measure offset commits in the same cluster")
+    private boolean withCommits;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "a setting of the brokers")
+    private List<String> settings = new ArrayList<>();
+
     @Option(names = "--warm-up", description = "seconds of warm-up in each system, with --transactions")
     private int warmUpSeconds = 120;
 
@@ -153,7 +159,7 @@ public final class GroupCompare implements Callable<Integer> {
     /** After a failure the cluster's data and logs stay. */
     private void measure(Part each) throws Exception {
         String system = each == Part.KAFKA ? "kafka" : "tidemark";
-        Brokers.Setup setup = new Brokers.Setup(distribution, kafkaJars, heap, List.of());
+        Brokers.Setup setup = new Brokers.Setup(distribution, kafkaJars, heap, settings);
         Brokers brokers = new Brokers(system, setup, run.resolve(each.name()), clock);
         brokers.start();
         try (PrintWriter file = new PrintWriter(
@@ -165,6 +171,10 @@ public final class GroupCompare implements Callable<Integer> {
             testbed.prepare();
             if (transactions) {
                 new TransactionRate(testbed, system, rounds).measure(Duration.ofSeconds(warmUpSeconds));
+                if (withCommits) {
+                    new CommitRate(testbed, system, rounds, Duration.ofSeconds(2))
+                            .measure(Duration.ofSeconds(warmUpSeconds).dividedBy(2));
+                }
             } else {
                 measureGroups(each, testbed, system);
             }
