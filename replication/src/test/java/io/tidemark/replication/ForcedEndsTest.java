@@ -204,7 +204,8 @@ final class ForcedEndsTest {
         DurableBatches second = partition -> batch -> batch.baseOffset() == 1;
         ReplicaSettings settings = new ReplicaSettings(
                 day, TruncationMode.LEADER_EPOCH, FlushMode.ASYNC, SafetyRules.ALL, day, day, second);
-        Partition leader = new Partition(logs.open(P0, TestLogs.TOPIC_ID, LogConfig.DEFAULTS), 1, () -> 101, settings, 0);
+        Partition leader =
+                new Partition(logs.open(P0, TestLogs.TOPIC_ID, LogConfig.DEFAULTS), 1, () -> 101, settings, 0);
         table.put(leader);
         forcedEnds.listen();
         leader.become(TestStates.led(P0, 1, 5, 1, 1, 2), 0);

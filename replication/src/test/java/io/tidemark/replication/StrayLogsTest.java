@@ -53,7 +53,14 @@ final class StrayLogsTest {
 
         assertThat(strays())
                 .containsExactly(new StrayReplica(
-                        T0, Optional.of(ID), Kind.UNASSIGNED, "/logs/t-0", log(T0).sizeBytes(), 3, 4, 4,
+                        T0,
+                        Optional.of(ID),
+                        Kind.UNASSIGNED,
+                        "/logs/t-0",
+                        log(T0).sizeBytes(),
+                        3,
+                        4,
+                        4,
                         Optional.of(new LogHistory(0, -1, new TreeMap<>(Map.of(4, 3L)), Optional.empty()))));
         assertThat(broker.manager.strayCount()).isEqualTo(1);
     }

@@ -1,20 +1,20 @@
 package io.tidemark.sim;
 
-import java.util.TreeSet;
-import java.util.SortedSet;
-import io.tidemark.model.TopicPartition;
-import io.tidemark.model.ElectionType;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

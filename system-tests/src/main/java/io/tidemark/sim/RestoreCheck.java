@@ -82,7 +82,8 @@ final class RestoreCheck {
             hasWitnessReturned = true;
             if (!isAnnounced) {
                 throw new Violation(
-                        NAME, "I23: broker " + id + " ran after the backup, and registers without announcing the restore");
+                        NAME,
+                        "I23: broker " + id + " ran after the backup, and registers without announcing the restore");
             }
         }
     }

@@ -55,7 +55,9 @@ public final class GroupCompare implements Callable<Integer> {
     @Option(names = "--transactions", description = "measure small transactions instead of groups")
     private boolean transactions;
 
-    @Option(names = "--with-commits", description = "with --transactions: then measure offset commits in the same cluster")
+    @Option(
+            names = "--with-commits",
+            description = "with --transactions: then measure offset commits in the same cluster")
     private boolean withCommits;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "a setting of the brokers")

@@ -33,7 +33,8 @@ final class DeletedBoundWriter {
     /** To be called before that start offset becomes durable. Waits for the disk if the bound has changed. */
     synchronized void recordBefore(long startOffset) {
         DeletedBound next = bound;
-        // A generation alone waits for the first eviction, so that a broker does not write the files of all logs at once.
+        // A generation alone waits for the first eviction, so that a broker does not write the files of all logs at
+        // once.
         boolean canWait = next.offset() == recorded.offset() && startOffset == loadedStart;
         if (next.generation() <= 0 || next.equals(recorded) || canWait) {
             return;
@@ -41,7 +42,8 @@ final class DeletedBoundWriter {
         try {
             gaps.changeFile((file, denseFrom) -> file.write(context.topicId(), denseFrom, next));
         } catch (IOException e) {
-            throw new KafkaStorageException("record the deleted offsets of", context.space().directory(), e);
+            throw new KafkaStorageException(
+                    "record the deleted offsets of", context.space().directory(), e);
         }
         recorded = next;
     }

@@ -323,8 +323,14 @@ public final class LogDirectories implements LogRegistry {
         for (TopicPartition partition : partitions) {
             LogDirectory emptiest = Collections.min(counts.entrySet(), better).getKey();
             counts.merge(emptiest, 1, Integer::sum);
-            placed.add(
-                    new FoundLog(emptiest, partition, topicId, emptiest.path().resolve(partition.toString()), 0, 0, DeletedBound.UNKNOWN));
+            placed.add(new FoundLog(
+                    emptiest,
+                    partition,
+                    topicId,
+                    emptiest.path().resolve(partition.toString()),
+                    0,
+                    0,
+                    DeletedBound.UNKNOWN));
         }
         Queue<SegmentedLog> created = new ConcurrentLinkedQueue<>();
         try {

@@ -1,11 +1,11 @@
 package io.tidemark.core.log;
 
-import io.tidemark.model.SafetyRules;
-import io.tidemark.model.SafetyRule;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.TimeRead;
 import io.tidemark.core.log.segment.TimeRequest;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.tidemark.core.log;
 
-import io.tidemark.model.SafetyRules;
 import io.tidemark.core.log.cleaner.internal.CensusRequest;
 import io.tidemark.core.log.cleaner.internal.CleanerDeletions;
 import io.tidemark.core.log.cleaner.internal.DeletionHold;
 import io.tidemark.core.log.cleaner.internal.HeldDeletions;
 import io.tidemark.core.log.cleaner.internal.KeyCensus;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -33,7 +33,8 @@ final class SegmentedTransactions implements LogTransactions {
     private final SafetyRules rules;
     private volatile long replicatedBound;
 
-    SegmentedTransactions(SegmentedLog log, LogState state, LogAppender appender, FlushTrigger flushes, SafetyRules rules) {
+    SegmentedTransactions(
+            SegmentedLog log, LogState state, LogAppender appender, FlushTrigger flushes, SafetyRules rules) {
         this.flushes = flushes;
         this.log = log;
         this.state = state;

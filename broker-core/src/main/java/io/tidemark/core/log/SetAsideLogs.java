@@ -92,7 +92,14 @@ final class SetAsideLogs {
         directory.forget(List.of(partition));
         directory.recordStart(partition, content::startOffset);
         Path path = rename(log, partition.toString());
-        return new FoundLog(directory, partition, topicId, path, content.denseFrom(), directory.forgottenBelow(path), DeletedBound.UNKNOWN);
+        return new FoundLog(
+                directory,
+                partition,
+                topicId,
+                path,
+                content.denseFrom(),
+                directory.forgottenBelow(path),
+                DeletedBound.UNKNOWN);
     }
 
     /** Renames the directories durably, and deletes their files after the delay. */

@@ -29,7 +29,9 @@ public record LogEnd(int lastEpoch, long endOffset, int epochCeiling, Optional<L
     @Override
     public String toString() {
         return "LogEnd[lastEpoch=" + lastEpoch + ", endOffset=" + endOffset
-                + history.flatMap(LogHistory::commit).map(commit -> ", " + commit).orElse("") + "]";
+                + history.flatMap(LogHistory::commit)
+                        .map(commit -> ", " + commit)
+                        .orElse("") + "]";
     }
 
     @Override

@@ -30,8 +30,7 @@ final class LogRank {
                 .flatMap(log -> commit(log).stream())
                 .filter(commit -> commit.lastEpoch() >= committedEpoch)
                 .max(Comparator.comparingInt(InheritedCommit::leaderEpoch));
-        return Comparator.comparing(
-                        (LogEnd log) -> binding.isPresent() && continues(log, binding.get()))
+        return Comparator.comparing((LogEnd log) -> binding.isPresent() && continues(log, binding.get()))
                 .thenComparing(Comparator.naturalOrder());
     }
 

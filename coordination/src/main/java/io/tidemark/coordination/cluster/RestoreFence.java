@@ -65,7 +65,9 @@ public final class RestoreFence {
         int floor = ClockFloors.epoch(start.wallMs());
         if (start.restored().isPresent()) {
             fence(draft, start.restored().get(), rules.keeps(SafetyRule.RESTORED_EPOCHS_FOLLOW_CLOCK) ? floor : 0);
-        } else if (start.cold() && loaded.incarnations().size() > 1 && rules.keeps(SafetyRule.COLD_START_RAISES_EPOCHS)) {
+        } else if (start.cold()
+                && loaded.incarnations().size() > 1
+                && rules.keeps(SafetyRule.COLD_START_RAISES_EPOCHS)) {
             draft.forEachPartition(partition -> {
                 if (partition.leaderEpoch() < floor) {
                     draft.put(raised(partition, floor));

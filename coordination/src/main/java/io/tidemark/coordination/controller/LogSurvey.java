@@ -6,7 +6,6 @@ import io.tidemark.coordination.cluster.RestoreFence;
 import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
-import io.tidemark.model.mirror.LogEnds;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,7 +106,8 @@ final class LogSurvey {
             return;
         }
         if (answer != null && answer.ends().stream().anyMatch(this::isAhead)) {
-            LOG.warn("ZooKeeper was restored from a backup: broker {} has records of a later leader epoch", broker.id());
+            LOG.warn(
+                    "ZooKeeper was restored from a backup: broker {} has records of a later leader epoch", broker.id());
             finish(true);
         } else if (answer == null || answer.brokerEpoch() != broker.brokerEpoch()) {
             // A process that has not registered yet has not compared its mark either.

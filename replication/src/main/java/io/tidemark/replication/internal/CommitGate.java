@@ -35,7 +35,9 @@ public final class CommitGate {
     /** Whether this leadership may raise the high watermark to an offset that all in-sync replicas have; under the partition's lock. */
     public LongPredicate of(int leaderEpoch, LogEnd epochStart, long highWatermark, LeaderEpochs epochs) {
         Consumer<InheritedCommit> target = recorder;
-        if (target == null || highWatermark >= epochStart.offset() || epochs.epochAt(highWatermark) + 1 >= leaderEpoch) {
+        if (target == null
+                || highWatermark >= epochStart.offset()
+                || epochs.epochAt(highWatermark) + 1 >= leaderEpoch) {
             return OPEN;
         }
         InheritedCommit commit = new InheritedCommit(leaderEpoch, epochStart.lastEpoch(), epochStart.offset());

@@ -62,7 +62,8 @@ public record ReplicaSettings(
 
     /** The same under other rules. */
     public ReplicaSettings withRules(SafetyRules kept) {
-        return new ReplicaSettings(replicaLagTimeMax, truncation, flushMode, kept, deletionWaitMax, keyCompareInterval, durable);
+        return new ReplicaSettings(
+                replicaLagTimeMax, truncation, flushMode, kept, deletionWaitMax, keyCompareInterval, durable);
     }
 
     /** Whether a replica counts with its forced end, and a follower forces before its next fetch. */

@@ -300,7 +300,8 @@ public final class ReplicaTier {
             hasHadParts = false;
             know(new Known(generation, 0, 0, null));
         }
-        long inherited = rules.keeps(SafetyRule.NEW_TIER_OWES_NO_EVICTED) || generation == deleted().generation()
+        long inherited = rules.keeps(SafetyRule.NEW_TIER_OWES_NO_EVICTED)
+                        || generation == deleted().generation()
                 ? log.startOffset()
                 : 0;
         log.tiering().deletedBound(deleted().entering(generation, inherited));

@@ -1,6 +1,5 @@
 package io.tidemark.server.broker;
 
-import io.tidemark.server.health.CorruptLogs;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ReplicationConfig;
 import io.tidemark.core.runtime.internal.ThreadCounts;
@@ -15,6 +14,7 @@ import io.tidemark.replication.internal.FetcherSpread;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.health.CorruptLogs;
 import io.tidemark.server.metadata.TopicSettings;
 import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.metrics.SlowDiskMeters;
@@ -73,7 +73,8 @@ final class Replicas {
                 environment.budget().maxReplicas(),
                 context.metadata()::view,
                 logs.directories());
-        CommitFiles commits = new CommitFiles(environment.files(), logs.directories().directories());
+        CommitFiles commits =
+                new CommitFiles(environment.files(), logs.directories().directories());
         replication.replicas().recordCommitsIn(commits, environment.logScheduler());
         replication.replicas().startup();
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));

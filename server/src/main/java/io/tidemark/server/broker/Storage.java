@@ -55,9 +55,7 @@ final class Storage {
         this.randomness = environment.randomness("directory");
         boolean requestsWait =
                 config.log().flush().mode() == FlushMode.SYNC || config.transactionFlushMode() == FlushMode.SYNC;
-        int flushersPerDirectory = requestsWait
-                ? environment.threadCounts().perDirectory(paths.size())
-                : 1;
+        int flushersPerDirectory = requestsWait ? environment.threadCounts().perDirectory(paths.size()) : 1;
         this.flushers =
                 LogFlushers.onLoops(paths, flushersPerDirectory, environment.loops(), environment.storageFailures());
         this.marks = new ClusterMarkFiles(files, paths);

@@ -29,7 +29,8 @@ record TransactionBatches(SafetyRules rules) implements DurableBatches {
     public Predicate<RecordBatch> of(TopicPartition partition) {
         return switch (partition.topic()) {
             case TopicNames.TRANSACTIONS -> batch -> rules.keeps(SafetyRule.TXN_STATE_IS_FLUSHED);
-            case TopicNames.OFFSETS -> batch -> mayHoldTransaction(batch) && rules.keeps(SafetyRule.TXN_OFFSETS_ARE_FLUSHED);
+            case TopicNames.OFFSETS ->
+                batch -> mayHoldTransaction(batch) && rules.keeps(SafetyRule.TXN_OFFSETS_ARE_FLUSHED);
             default -> batch -> batch.isTransactional() && rules.keeps(SafetyRule.TXN_RECORDS_ARE_FLUSHED);
         };
     }

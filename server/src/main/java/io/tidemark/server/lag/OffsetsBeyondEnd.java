@@ -36,7 +36,8 @@ final class OffsetsBeyondEnd {
     }
 
     private static Finding finding(String group, Position position, long end) {
-        String partition = position.partition().topic() + "/" + position.partition().partition();
+        String partition =
+                position.partition().topic() + "/" + position.partition().partition();
         return new Finding(
                 Finding.Kind.OFFSET_BEYOND_END,
                 partition,

@@ -91,7 +91,8 @@ public final class EpochCeiling {
                         Finding.Kind.MARK_UNWRITABLE,
                         "",
                         failure + "; repair that directory. If no log directory takes the file, the broker may miss a"
-                                + " restore of ZooKeeper, and halts when it gets a leader epoch above " + files.ceiling()))
+                                + " restore of ZooKeeper, and halts when it gets a leader epoch above "
+                                + files.ceiling()))
                 .toList();
     }
 }

@@ -32,9 +32,12 @@ final class TransactionBatchesTest {
 
         assertThat(isFlushed("orders", transactional)).isTrue();
         assertThat(isFlushed(TopicNames.TRANSACTIONS, batch(PLAIN))).isTrue();
-        assertThat(isFlushed(TopicNames.OFFSETS, batch(PLAIN, RecordKey.pendingOffset("g", INPUT, 1)))).isTrue();
-        assertThat(isFlushed(TopicNames.OFFSETS, batch(RecordKey.endedTransaction(1)))).isTrue();
-        assertThat(isFlushed(TopicNames.OFFSETS, batch(PLAIN, RecordKey.head("g")))).isFalse();
+        assertThat(isFlushed(TopicNames.OFFSETS, batch(PLAIN, RecordKey.pendingOffset("g", INPUT, 1))))
+                .isTrue();
+        assertThat(isFlushed(TopicNames.OFFSETS, batch(RecordKey.endedTransaction(1))))
+                .isTrue();
+        assertThat(isFlushed(TopicNames.OFFSETS, batch(PLAIN, RecordKey.head("g"))))
+                .isFalse();
         assertThat(isFlushed("orders", batch(RecordKey.endedTransaction(1)))).isFalse();
     }
 
@@ -47,7 +50,9 @@ final class TransactionBatchesTest {
 
     private boolean isFlushed(String topic, RecordBatch batch) {
         BrokerConfig config = ((ConfigOutcome.Valid<BrokerConfig>) BrokerConfig.parse(settings)).config();
-        return TransactionBatches.in(config, SafetyRules.ALL).of(new TopicPartition(topic, 0)).test(batch);
+        return TransactionBatches.in(config, SafetyRules.ALL)
+                .of(new TopicPartition(topic, 0))
+                .test(batch);
     }
 
     private static RecordBatch batch(RecordKey... keys) {

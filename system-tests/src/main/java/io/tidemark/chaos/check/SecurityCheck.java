@@ -46,15 +46,19 @@ record SecurityCheck(List<Finding> findings, Map<String, Long> counts) {
         for (Attempt.Call call : Attempt.Call.values()) {
             counts.put(
                     call.plural() + " refused under faults",
-                    refused.stream().filter(attempt -> attempt.call() == call && isUnder(faults, attempt)).count());
+                    refused.stream()
+                            .filter(attempt -> attempt.call() == call && isUnder(faults, attempt))
+                            .count());
         }
         return new SecurityCheck(
-                List.of(admitted(attempts), stored(folder, brokers), wronglyRefused(folder), plaintext(connections)), counts);
+                List.of(admitted(attempts), stored(folder, brokers), wronglyRefused(folder), plaintext(connections)),
+                counts);
     }
 
     private static boolean isUnder(List<FaultSpan> faults, Attempt attempt) {
         return faults.stream()
-                .anyMatch(fault -> fault.beganNanos() <= attempt.timeNanos() && attempt.timeNanos() <= fault.healedNanos());
+                .anyMatch(fault ->
+                        fault.beganNanos() <= attempt.timeNanos() && attempt.timeNanos() <= fault.healedNanos());
     }
 
     private static Finding admitted(List<Attempt> attempts) {
@@ -64,7 +68,8 @@ record SecurityCheck(List<Finding> findings, Map<String, Long> counts) {
                 attempts.stream()
                         .filter(attempt -> attempt.result() == Attempt.Result.ADMITTED)
                         .map(attempt -> Example.of(
-                                attempt.timeNanos(), attempt.call() + " of " + attempt.account() + " at " + attempt.broker()))
+                                attempt.timeNanos(),
+                                attempt.call() + " of " + attempt.account() + " at " + attempt.broker()))
                         .toList());
     }
 
@@ -77,7 +82,9 @@ record SecurityCheck(List<Finding> findings, Map<String, Long> counts) {
                         .flatMap(broker -> files(folder.data(broker), Attempt.TOPIC + "-.*"))
                         .flatMap(log -> files(log, ".*\\.log"))
                         .filter(segment -> text(segment).contains(Attempt.FORBIDDEN_VALUE))
-                        .map(segment -> Example.of(Example.NO_TIME, folder.root().relativize(segment).toString()))
+                        .map(segment -> Example.of(
+                                Example.NO_TIME,
+                                folder.root().relativize(segment).toString()))
                         .toList());
     }
 
@@ -88,7 +95,9 @@ record SecurityCheck(List<Finding> findings, Map<String, Long> counts) {
                 "a broker refused a user who has the rights that the manual asks for",
                 files(folder.logs(), "audit-\\d+-refusals.*\\.jsonl")
                         .flatMap(file -> text(file).lines())
-                        .filter(line -> REFUSAL.matcher(line).results().anyMatch(found -> !MAY_BE_REFUSED.contains(found.group(1))))
+                        .filter(line -> REFUSAL.matcher(line)
+                                .results()
+                                .anyMatch(found -> !MAY_BE_REFUSED.contains(found.group(1))))
                         .map(line -> Example.of(Example.NO_TIME, line))
                         .toList());
     }

@@ -133,8 +133,10 @@ final class RunOptions {
         require(!mirror || scenario == Scenario.RANDOM, "--mirror needs --random, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
-        String second = beside == null ? null : beside.toAbsolutePath().normalize().toString();
-        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags, racks, secure, second)
+        String second =
+                beside == null ? null : beside.toAbsolutePath().normalize().toString();
+        ClusterPlan cluster = new ClusterPlan(
+                        brokers, zookeepers, network, disks, configs, flags, racks, secure, second)
                 .withDefaults(tiering ? TierPlan.BROKER_CONFIGS : Map.of());
         Schedule schedule = scenario.schedule(
                         seed,

@@ -61,7 +61,8 @@ public final class Cluster implements AutoCloseable {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }
         for (Host broker : brokers()) {
-            admins.put(broker, Tidemark.admin(new Admin.Settings(List.of(client(broker)), CALL_TIMEOUT), operator.tls()));
+            admins.put(
+                    broker, Tidemark.admin(new Admin.Settings(List.of(client(broker)), CALL_TIMEOUT), operator.tls()));
         }
         watching = watchdog.scheduleWithFixedDelay(
                 () -> servers.values().forEach(Server::watch), 0, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);

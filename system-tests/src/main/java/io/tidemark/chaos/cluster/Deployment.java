@@ -125,7 +125,8 @@ final class Deployment {
     private List<String> serverArguments(Host host, Path from, Path root) {
         Path config = root.resolve("conf").resolve(host + ".properties");
         List<String> command = new ArrayList<>(serverOptions(host, from, root.resolve("logs")));
-        command.addAll(new Distribution(from).classPathOptions(HarnessClasses.location().toString()));
+        command.addAll(new Distribution(from)
+                .classPathOptions(HarnessClasses.location().toString()));
         if (host.role() == Host.Role.BROKER) {
             write(config, lines(brokerSettings(host)));
             command.addAll(plan.jvmOptions());
@@ -212,9 +213,10 @@ final class Deployment {
         settings.put(
                 "zookeeper.connect",
                 others(
-                        host,
-                        Host.Role.ZOOKEEPER,
-                        other -> route(host, other.client()).toString()) + Secrets.chroot(plan));
+                                host,
+                                Host.Role.ZOOKEEPER,
+                                other -> route(host, other.client()).toString())
+                        + Secrets.chroot(plan));
         settings.put(
                 "peer.endpoints.override",
                 others(host, Host.Role.BROKER, other -> endpoint(other.peer()) + "=" + route(host, other.peer())));

@@ -49,7 +49,10 @@ record Secrets(Path home, RunFolder folder, boolean backdated) {
     }
 
     void issue(Host broker, List<Endpoint> addresses) {
-        certs("broker", broker.id() + " " + addresses.stream().map(Endpoint::host).distinct().collect(Collectors.joining(" ")));
+        certs(
+                "broker",
+                broker.id() + " "
+                        + addresses.stream().map(Endpoint::host).distinct().collect(Collectors.joining(" ")));
     }
 
     Map<String, String> brokerSettings(Host broker) {

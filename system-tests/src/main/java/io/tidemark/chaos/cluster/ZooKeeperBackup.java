@@ -51,8 +51,9 @@ public final class ZooKeeperBackup {
         String connect = cluster.plan().hosts(Host.Role.ZOOKEEPER).stream()
                 .map(member -> cluster.client(member).toString())
                 .collect(Collectors.joining(",", "", Secrets.chroot(cluster.plan())));
-        Optional<Path> digest =
-                cluster.plan().secure() ? Optional.of(Secrets.digest(cluster.testbed().folder())) : Optional.empty();
+        Optional<Path> digest = cluster.plan().secure()
+                ? Optional.of(Secrets.digest(cluster.testbed().folder()))
+                : Optional.empty();
         try (ZkInspector connection = ZkInspector.open(connect, CONNECT_TIMEOUT, digest)) {
             RestoreAnnouncement.write(connection, new TreeSet<>());
             return true;

@@ -46,8 +46,8 @@ public final class JavaDriver {
     /** Longer than linger.ms, so that several batches are in flight while a broker is slow. */
     private static final Duration BETWEEN_RECORDS = Duration.ofMillis(50);
 
-    private final Login login =
-            new Login(Account.LIBRARY, Optional.ofNullable(System.getenv(Login.VARIABLE)).map(Path::of));
+    private final Login login = new Login(
+            Account.LIBRARY, Optional.ofNullable(System.getenv(Login.VARIABLE)).map(Path::of));
     private final String bootstrap;
     private final String topic;
     private final String role;
@@ -137,7 +137,9 @@ public final class JavaDriver {
     private void createProducer(String key, String value) {
         transactional = key.equals("transactional.id");
         producer = new KafkaProducer<>(
-                login.kafka(Map.of("bootstrap.servers", bootstrap, key, value)), new StringSerializer(), new StringSerializer());
+                login.kafka(Map.of("bootstrap.servers", bootstrap, key, value)),
+                new StringSerializer(),
+                new StringSerializer());
     }
 
     private Consumer<String, String> createConsumer(String group, boolean autoCommit) {

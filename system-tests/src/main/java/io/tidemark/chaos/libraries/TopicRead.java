@@ -57,7 +57,8 @@ final class TopicRead {
 
     private static Consumer<String, String> open(String bootstrap, Login login, String isolation) {
         return new KafkaConsumer<>(
-                login.kafka(Map.of("bootstrap.servers", bootstrap, "isolation.level", isolation, "max.poll.records", 10_000)),
+                login.kafka(Map.of(
+                        "bootstrap.servers", bootstrap, "isolation.level", isolation, "max.poll.records", 10_000)),
                 new StringDeserializer(),
                 new StringDeserializer());
     }

@@ -25,7 +25,9 @@ public final class HealthWatch implements AutoCloseable {
 
     private HealthWatch(Recording recording, List<Endpoint> bootstrap) {
         this.recording = recording;
-        this.admin = Tidemark.admin(new Admin.Settings(bootstrap, TIMEOUT), recording.login(Account.MONITOR).tls());
+        this.admin = Tidemark.admin(
+                new Admin.Settings(bootstrap, TIMEOUT),
+                recording.login(Account.MONITOR).tls());
     }
 
     /** Starts to ask, from a thread of its own. */

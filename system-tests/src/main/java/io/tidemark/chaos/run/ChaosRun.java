@@ -72,7 +72,8 @@ public final class ChaosRun {
             throw new IllegalArgumentException(folder.root() + " is not an empty directory: each run needs its own");
         }
         new Distribution(home).require();
-        Optional.ofNullable(schedule.cluster().beside()).ifPresent(second -> new Distribution(Path.of(second)).require());
+        Optional.ofNullable(schedule.cluster().beside())
+                .ifPresent(second -> new Distribution(Path.of(second)).require());
         schedule.cluster().requireRights(System.getProperty("user.name"));
         Workload.requireLibrary(schedule.info());
         if (schedule.otherClients()) {
@@ -123,7 +124,9 @@ public final class ChaosRun {
         if (schedule.cluster().hasStore()) {
             tier.start();
         }
-        try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT), cluster.operator().tls())) {
+        try (Admin admin = Tidemark.admin(
+                new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT),
+                cluster.operator().tls())) {
             Workload.createTopics(admin, recording.info());
             if (schedule.scenario().isMix()) {
                 DefaultClients.createTopic(admin, schedule.cluster().brokers());
@@ -147,8 +150,8 @@ public final class ChaosRun {
                 DefaultClients defaults = new DefaultClients(recording, cluster.bootstrap(ClientKind.NATIVE));
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
-                GroupWorkload groups =
-                        new GroupWorkload(recording, distribution, cluster.testbed().journal(), cluster::bootstrap);
+                GroupWorkload groups = new GroupWorkload(
+                        recording, distribution, cluster.testbed().journal(), cluster::bootstrap);
                 TxnWorkload transactions = new TxnWorkload(recording);
                 OtherClients others = new OtherClients(recording);
                 QuotaOperator quotas = new QuotaOperator(cluster, recording);

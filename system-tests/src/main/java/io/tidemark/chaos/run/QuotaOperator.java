@@ -67,7 +67,8 @@ final class QuotaOperator implements AutoCloseable {
         this.cluster = cluster;
         this.recording = recording;
         this.brokers = cluster.brokers().stream().map(cluster::client).toList();
-        this.admin = Tidemark.admin(new Admin.Settings(brokers, CALL_TIMEOUT), cluster.operator().tls());
+        this.admin = Tidemark.admin(
+                new Admin.Settings(brokers, CALL_TIMEOUT), cluster.operator().tls());
         this.random = new Random(recording.info().seed());
     }
 

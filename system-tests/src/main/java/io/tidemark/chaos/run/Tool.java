@@ -27,8 +27,11 @@ record Tool(Path home, Cluster cluster) {
                 new ArrayList<>(List.of(home.resolve("bin/tidemark").toString(), group, command));
         words.addAll(List.of(arguments));
         words.addAll(List.of("-o", "json", "--bootstrap", bootstrap));
-        cluster.operator().tls().ifPresent(tls ->
-                words.addAll(List.of("--tls-ca=" + tls.ca(), "--tls-cert=" + tls.certificate().orElseThrow())));
+        cluster.operator()
+                .tls()
+                .ifPresent(tls -> words.addAll(List.of(
+                        "--tls-ca=" + tls.ca(),
+                        "--tls-cert=" + tls.certificate().orElseThrow())));
         Path printed = output(group, command, "json");
         ProcessBuilder process = new ProcessBuilder(words)
                 .redirectOutput(printed.toFile())

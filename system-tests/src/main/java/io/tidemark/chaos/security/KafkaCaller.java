@@ -56,7 +56,8 @@ final class KafkaCaller implements AutoCloseable {
         try (InputStream pem = Files.newInputStream(ca)) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            store.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+            store.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
             SSLContext context = SSLContext.getInstance("TLS");
@@ -78,9 +79,10 @@ final class KafkaCaller implements AutoCloseable {
     Result write(int partitions, ByteBuffer batch) throws IOException {
         var topic = new ProduceRequestData.TopicProduceData().setName(Attempt.TOPIC);
         for (int number = 0; number < partitions; number++) {
-            topic.partitionData().add(new ProduceRequestData.PartitionProduceData()
-                    .setIndex(number)
-                    .setRecords(MemoryRecords.readableRecords(batch.duplicate())));
+            topic.partitionData()
+                    .add(new ProduceRequestData.PartitionProduceData()
+                            .setIndex(number)
+                            .setRecords(MemoryRecords.readableRecords(batch.duplicate())));
         }
         ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(Outsiders.TIMEOUT_MS);
         request.topicData().add(topic);
@@ -91,9 +93,13 @@ final class KafkaCaller implements AutoCloseable {
     Result read(int partitions) throws IOException {
         var topic = new FetchRequestData.FetchTopic().setTopic(Attempt.TOPIC);
         for (int number = 0; number < partitions; number++) {
-            topic.partitions().add(new FetchRequestData.FetchPartition().setPartition(number).setPartitionMaxBytes(MAX_BYTES));
+            topic.partitions()
+                    .add(new FetchRequestData.FetchPartition()
+                            .setPartition(number)
+                            .setPartitionMaxBytes(MAX_BYTES));
         }
-        var response = (FetchResponse) send(new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), FETCH_VERSION));
+        var response =
+                (FetchResponse) send(new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), FETCH_VERSION));
         List<Errors> errors = response.data().responses().stream()
                 .flatMap(each -> each.partitions().stream())
                 .map(partition -> Errors.forCode(partition.errorCode()))
@@ -110,7 +116,10 @@ final class KafkaCaller implements AutoCloseable {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "chaos-outsider", requests++);
         ByteBuffer bytes = request.serializeWithHeader(header);
         socket.getOutputStream()
-                .write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining()).putInt(bytes.remaining()).put(bytes).array());
+                .write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
+                        .putInt(bytes.remaining())
+                        .put(bytes)
+                        .array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] response = new byte[in.readInt()];
         in.readFully(response);

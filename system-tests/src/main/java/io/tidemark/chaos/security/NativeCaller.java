@@ -90,13 +90,15 @@ final class NativeCaller implements AutoCloseable {
         CompletableFuture<Result> result = new CompletableFuture<>();
         call.accept(reply -> {
             if (reply instanceof Reply.Value<T> answered) {
-                result.complete(Result.of(errors.apply(answered.value()), ErrorCode.NONE, ErrorCode.AUTHORIZATION_FAILED));
+                result.complete(
+                        Result.of(errors.apply(answered.value()), ErrorCode.NONE, ErrorCode.AUTHORIZATION_FAILED));
             } else if (reply instanceof Reply.Failure<T> failure) {
                 boolean isRefusal = failure.error() == ErrorCode.AUTHORIZATION_FAILED
                         || failure.error() == ErrorCode.AUTHENTICATION_FAILED;
                 result.complete(isRefusal ? Result.REFUSED : Result.FAILED);
             }
         });
-        return result.completeOnTimeout(Result.FAILED, Outsiders.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+        return result.completeOnTimeout(Result.FAILED, Outsiders.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 }

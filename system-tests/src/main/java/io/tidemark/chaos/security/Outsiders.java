@@ -97,24 +97,32 @@ public final class Outsiders implements AutoCloseable {
         closed = true;
         if (recording.info().isSecure()) {
             Pause.until(() -> threads.stream().noneMatch(Thread::isAlive), Duration.ofMillis(TIMEOUT_MS));
-            RunFolder.write(recording.folder().connections(), cluster.testbed().network().connections());
+            RunFolder.write(
+                    recording.folder().connections(),
+                    cluster.testbed().network().connections());
         }
     }
 
     private void setUp() {
         try (Admin admin = Tidemark.admin(
-                new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT), cluster.operator().tls())) {
+                new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT),
+                cluster.operator().tls())) {
             for (Account account : Account.values()) {
                 char[] password = recording.login(account).password().toCharArray();
                 List<ScramCredential> credentials = Stream.of(ScramMechanism.values())
                         .map(mechanism -> ScramCredential.ofPassword(
                                 mechanism, password, ScramCredential.MIN_ITERATIONS, new SystemRandomness()))
                         .toList();
-                admin.alterUser(UserChange.of(UserChange.Kind.PATCH, new Principal(account.toString()), credentials)).join();
+                admin.alterUser(UserChange.of(UserChange.Kind.PATCH, new Principal(account.toString()), credentials))
+                        .join();
             }
-            admin.alterAcls(new AclChange(Rights.acls(), List.of()), Wire.Effect.APPLIED).join();
+            admin.alterAcls(new AclChange(Rights.acls(), List.of()), Wire.Effect.APPLIED)
+                    .join();
             admin.createTopic(new Wire.TopicCreation(
-                            Attempt.TOPIC, cluster.plan().brokers(), REPLICAS, new TreeMap<>(Map.of("retention.ms", "-1", "min.insync.replicas", "2"))))
+                            Attempt.TOPIC,
+                            cluster.plan().brokers(),
+                            REPLICAS,
+                            new TreeMap<>(Map.of("retention.ms", "-1", "min.insync.replicas", "2"))))
                     .join();
         }
     }
@@ -123,7 +131,11 @@ public final class Outsiders implements AutoCloseable {
     private void requireOwnerAdmitted(Host broker, SSLSocketFactory sockets) {
         Set<Call> left = EnumSet.allOf(Call.class);
         BooleanSupplier admitted = () -> {
-            visit(broker, sockets, Account.OWNER, (call, result) -> left.removeIf(each -> each == call && result == Result.ADMITTED));
+            visit(
+                    broker,
+                    sockets,
+                    Account.OWNER,
+                    (call, result) -> left.removeIf(each -> each == call && result == Result.ADMITTED));
             return left.isEmpty();
         };
         if (!cluster.await(admitted, SET_UP_TIMEOUT)) {
@@ -134,8 +146,12 @@ public final class Outsiders implements AutoCloseable {
     private void keepVisiting(Host broker, SSLSocketFactory sockets) {
         for (int visits = broker.id(); !closed; visits++) {
             Account account = visits % 2 == 0 ? Account.STRANGER : Account.NEIGHBOUR;
-            visit(broker, sockets, account, (call, result) ->
-                    recording.attempted(new Attempt(recording.nowNanos(), broker, account, call, result)));
+            visit(
+                    broker,
+                    sockets,
+                    account,
+                    (call, result) ->
+                            recording.attempted(new Attempt(recording.nowNanos(), broker, account, call, result)));
             Pause.rest(REDIAL);
         }
     }
@@ -145,7 +161,8 @@ public final class Outsiders implements AutoCloseable {
         int partitions = cluster.plan().brokers();
         ByteBuffer batch = batch(account.isOutsider() ? Attempt.FORBIDDEN_VALUE : "written by the owner");
         try (KafkaCaller kafka = new KafkaCaller(cluster.kafka(broker), sockets);
-                NativeCaller grpc = new NativeCaller(cluster.client(broker), login.tls().orElseThrow())) {
+                NativeCaller grpc =
+                        new NativeCaller(cluster.client(broker), login.tls().orElseThrow())) {
             if (kafka.logIn(account, login.password()) != Result.ADMITTED) {
                 return;
             }
@@ -174,7 +191,9 @@ public final class Outsiders implements AutoCloseable {
     private void tryCredentials(Host broker, SSLSocketFactory sockets, Login login, BiConsumer<Call, Result> results)
             throws IOException {
         boolean isOutsider = login.account().isOutsider();
-        TlsFiles tls = isOutsider ? new TlsFiles(login.ca(), Optional.empty(), Optional.empty()) : login.tls().orElseThrow();
+        TlsFiles tls = isOutsider
+                ? new TlsFiles(login.ca(), Optional.empty(), Optional.empty())
+                : login.tls().orElseThrow();
         try (KafkaCaller kafka = new KafkaCaller(cluster.kafka(broker), sockets);
                 NativeCaller grpc = new NativeCaller(cluster.client(broker), tls)) {
             results.accept(Call.CERTIFICATE, grpc.describe());
@@ -184,7 +203,8 @@ public final class Outsiders implements AutoCloseable {
 
     private static ByteBuffer batch(String value) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, BATCH_BYTES, BATCH_BYTES);
-        var unused = builder.tryAppend(new SystemClock().wallMs(), null, StandardCharsets.UTF_8.encode(value), List.of());
+        var unused =
+                builder.tryAppend(new SystemClock().wallMs(), null, StandardCharsets.UTF_8.encode(value), List.of());
         return builder.build(ProducerStamp.NONE);
     }
 }

@@ -26,9 +26,12 @@ final class Rights {
     private static final List<String> WORKLOAD = List.of(WorkloadPlan.EVENTS, WorkloadPlan.KEYED);
     private static final List<String> WRITTEN =
             List.of(WorkloadPlan.EVENTS, WorkloadPlan.KEYED, DefaultClient.TOPIC, TierPlan.TRIMMED.topic());
-    private static final List<String> GROUPS = GroupPlan.ALL.stream().map(GroupPlan::name).toList();
-    private static final List<String> TXN_NAMES = TxnPlan.PRODUCERS.stream().map(TxnPlan.Client::name).toList();
-    private static final List<String> LIBRARY_NAMES = OtherClientsPlan.topics().stream().map(topic -> topic + "-*").toList();
+    private static final List<String> GROUPS =
+            GroupPlan.ALL.stream().map(GroupPlan::name).toList();
+    private static final List<String> TXN_NAMES =
+            TxnPlan.PRODUCERS.stream().map(TxnPlan.Client::name).toList();
+    private static final List<String> LIBRARY_NAMES =
+            OtherClientsPlan.topics().stream().map(topic -> topic + "-*").toList();
 
     private Rights() {}
 
@@ -49,10 +52,18 @@ final class Rights {
             case MEMBER -> List.of(topics(WORKLOAD, READ), groups(GROUPS, READ));
             // It commits offsets of the first topic.
             case TXN_PRODUCER ->
-                List.of(topics(TxnPlan.TOPICS, WRITE), ids(TXN_NAMES), topics(List.of(TxnPlan.EVENTS), READ), groups(TXN_NAMES, READ));
+                List.of(
+                        topics(TxnPlan.TOPICS, WRITE),
+                        ids(TXN_NAMES),
+                        topics(List.of(TxnPlan.EVENTS), READ),
+                        groups(TXN_NAMES, READ));
             case TXN_READER -> List.of(topics(TxnPlan.TOPICS, READ));
             case TRIMMER -> List.of(topics(List.of(TierPlan.TRIMMED.topic()), DELETE));
-            case LIBRARY -> List.of(topics(OtherClientsPlan.topics(), READ, WRITE), groups(LIBRARY_NAMES, READ), ids(LIBRARY_NAMES));
+            case LIBRARY ->
+                List.of(
+                        topics(OtherClientsPlan.topics(), READ, WRITE),
+                        groups(LIBRARY_NAMES, READ),
+                        ids(LIBRARY_NAMES));
             case LINK ->
                 List.of(
                         topics(WORKLOAD, READ, DESCRIBE_CONFIGS, ALTER_CONFIGS),

@@ -104,8 +104,10 @@ public final class DefaultClients implements AutoCloseable {
     }
 
     private void run() {
-        Producer producer = Tidemark.producer(ProducerConfig.of(bootstrap), recording.login(Account.PRODUCER).tls());
-        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap), recording.login(Account.CONSUMER).tls())) {
+        Producer producer = Tidemark.producer(
+                ProducerConfig.of(bootstrap), recording.login(Account.PRODUCER).tls());
+        try (Consumer consumer = Tidemark.consumer(
+                ConsumerConfig.of(bootstrap), recording.login(Account.CONSUMER).tls())) {
             SortedMap<TopicPartition, Long> starts = new TreeMap<>();
             partitions.forEach(partition -> starts.put(partition, 0L));
             consumer.assign(starts);

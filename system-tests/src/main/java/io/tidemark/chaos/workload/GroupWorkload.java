@@ -52,14 +52,18 @@ public final class GroupWorkload implements AutoCloseable {
 
     /** Starts nothing yet. The undo journal kills the members that a broken run leaves behind. */
     public GroupWorkload(
-            Recording recording, Distribution distribution, UndoJournal undo, Function<ClientKind, List<Endpoint>> bootstrap) {
+            Recording recording,
+            Distribution distribution,
+            UndoJournal undo,
+            Function<ClientKind, List<Endpoint>> bootstrap) {
         this.distribution = distribution;
         this.recording = recording;
         this.undo = undo;
         this.bootstrap = bootstrap;
         this.partitions = recording.info().workload().partitions();
-        this.admin =
-                Tidemark.admin(new Admin.Settings(bootstrap.apply(ClientKind.NATIVE), ConsumerClient.REQUEST_TIMEOUT), recording.login(Account.MONITOR).tls());
+        this.admin = Tidemark.admin(
+                new Admin.Settings(bootstrap.apply(ClientKind.NATIVE), ConsumerClient.REQUEST_TIMEOUT),
+                recording.login(Account.MONITOR).tls());
     }
 
     /** Starts the members, and disturbs them until {@link #calmDown}. */
@@ -90,7 +94,8 @@ public final class GroupWorkload implements AutoCloseable {
         loops.forEach(CompletableFuture::join);
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Group group : groups) {
-            try (ConsumerClient reader = new NativeConsumerClient(bootstrap.apply(ClientKind.NATIVE), recording.login(Account.CONSUMER), "")) {
+            try (ConsumerClient reader = new NativeConsumerClient(
+                    bootstrap.apply(ClientKind.NATIVE), recording.login(Account.CONSUMER), "")) {
                 if (!Pause.until(() -> isAtEnd(fetch(group.journal(), EventType.FETCHED), reader), limit)) {
                     recording.expectationFailed("not within " + limit.toSeconds() + " s after the load: "
                             + group.journal().group() + " commits the end of every partition");

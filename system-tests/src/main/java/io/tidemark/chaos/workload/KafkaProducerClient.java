@@ -29,7 +29,9 @@ final class KafkaProducerClient implements ProducerClient {
     KafkaProducerClient(ProducerKind kind, List<Endpoint> bootstrap, Login login) {
         this.kind = kind;
         this.producer = new KafkaProducer<>(
-                login.kafka(KafkaSettings.producer(kind, bootstrap)), new ByteBufferSerializer(), new ByteBufferSerializer());
+                login.kafka(KafkaSettings.producer(kind, bootstrap)),
+                new ByteBufferSerializer(),
+                new ByteBufferSerializer());
     }
 
     @Override

@@ -51,10 +51,13 @@ public final class MemberMain {
         String rack = Racks.of(folder.run()).of(name.hashCode());
         Login login = Login.of(Account.MEMBER, folder, folder.run());
         client = settings.kind() == MemberKind.NATIVE
-                ? new NativeMemberClient(settings.bootstrap(), login, rack, settings.group(), plan.topics(), this::changed)
+                ? new NativeMemberClient(
+                        settings.bootstrap(), login, rack, settings.group(), plan.topics(), this::changed)
                 : new KafkaMemberClient(
                         KafkaSettings.inRack(
-                                login.kafka(KafkaSettings.member(settings.bootstrap(), settings.group(), settings.kind())), rack),
+                                login.kafka(
+                                        KafkaSettings.member(settings.bootstrap(), settings.group(), settings.kind())),
+                                rack),
                         plan.topics(),
                         this::changed);
     }

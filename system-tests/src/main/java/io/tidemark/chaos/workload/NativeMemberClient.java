@@ -19,7 +19,8 @@ import java.util.SortedSet;
 final class NativeMemberClient implements MemberClient {
     private final Consumer consumer;
 
-    NativeMemberClient(List<Endpoint> bootstrap, Login login, String rack, String group, List<String> topics, Listener listener) {
+    NativeMemberClient(
+            List<Endpoint> bootstrap, Login login, String rack, String group, List<String> topics, Listener listener) {
         consumer = Tidemark.consumer(NativeConsumerClient.config(bootstrap).withRack(rack), login.tls());
         GroupConfig config =
                 GroupConfig.of(group).withoutAutoCommit().withRebalanceTimeout(GroupPlan.REBALANCE_TIMEOUT);

@@ -25,13 +25,15 @@ final class NativeProducerClient implements ProducerClient {
     private final Producer producer;
 
     NativeProducerClient(ProducerKind kind, List<Endpoint> bootstrap, Login login) {
-        producer = Tidemark.producer(new ProducerConfig(
-                bootstrap,
-                Acks.valueOf(kind.mode().acks().name()),
-                Idempotence.valueOf(kind.mode().idempotence().name()),
-                kind == ProducerKind.KEYED ? Codec.LZ4 : Codec.NONE,
-                new ProducerConfig.Limits(BATCH_BYTES, 1 << 20, BUFFER_BYTES, 5),
-                new ProducerConfig.Times(LINGER, REQUEST_TIMEOUT, DELIVERY_TIMEOUT, Duration.ofSeconds(3))), login.tls());
+        producer = Tidemark.producer(
+                new ProducerConfig(
+                        bootstrap,
+                        Acks.valueOf(kind.mode().acks().name()),
+                        Idempotence.valueOf(kind.mode().idempotence().name()),
+                        kind == ProducerKind.KEYED ? Codec.LZ4 : Codec.NONE,
+                        new ProducerConfig.Limits(BATCH_BYTES, 1 << 20, BUFFER_BYTES, 5),
+                        new ProducerConfig.Times(LINGER, REQUEST_TIMEOUT, DELIVERY_TIMEOUT, Duration.ofSeconds(3))),
+                login.tls());
     }
 
     @Override

@@ -54,7 +54,9 @@ public final class TrimWorkload implements AutoCloseable {
     public TrimWorkload(Recording recording, List<Endpoint> bootstrap) {
         this.recording = recording;
         this.bootstrap = bootstrap;
-        this.admin = Tidemark.admin(new Admin.Settings(bootstrap, CALL_TIMEOUT), recording.login(Account.TRIMMER).tls());
+        this.admin = Tidemark.admin(
+                new Admin.Settings(bootstrap, CALL_TIMEOUT),
+                recording.login(Account.TRIMMER).tls());
         this.random = new Random(recording.info().seed());
     }
 
@@ -71,7 +73,8 @@ public final class TrimWorkload implements AutoCloseable {
         stopping = true;
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         if (isWanted() && Pause.until(() -> !thread.isAlive() && askForStart(), limit)) {
-            try (ConsumerClient consumer = ConsumerClient.open(ClientKind.NATIVE, bootstrap, recording.login(Account.CONSUMER), "")) {
+            try (ConsumerClient consumer =
+                    ConsumerClient.open(ClientKind.NATIVE, bootstrap, recording.login(Account.CONSUMER), "")) {
                 consumer.assign(new TreeMap<>(Map.of(TRIMMED, start)));
                 if (Pause.until(() -> readsToEnd(consumer), limit)) {
                     record(TierType.AT_END, consumer.position(TRIMMED), "");
@@ -95,7 +98,8 @@ public final class TrimWorkload implements AutoCloseable {
         ProducerConfig config = ProducerConfig.of(bootstrap)
                 .withTimes(new ProducerConfig.Times(
                         Duration.ZERO, ProducerClient.REQUEST_TIMEOUT, ProducerClient.DELIVERY_TIMEOUT, CALL_TIMEOUT));
-        try (Producer producer = Tidemark.producer(config, recording.login(Account.PRODUCER).tls())) {
+        try (Producer producer =
+                Tidemark.producer(config, recording.login(Account.PRODUCER).tls())) {
             for (long number = 1; !stopping; number++) {
                 send(producer, number);
                 if (number % RECORDS_PER_TRIM == 0) {
@@ -113,11 +117,11 @@ public final class TrimWorkload implements AutoCloseable {
 
     private void send(Producer producer, long number) {
         try {
-        answer(producer.send(ProducerRecord.of(TRIMMED.topic(), null, Payloads.of(number))))
-                .ifPresent(sent -> {
-                    end = sent.offset() + 1;
-                    record(TierType.ACKNOWLEDGED, sent.offset(), Long.toString(number));
-                });
+            answer(producer.send(ProducerRecord.of(TRIMMED.topic(), null, Payloads.of(number))))
+                    .ifPresent(sent -> {
+                        end = sent.offset() + 1;
+                        record(TierType.ACKNOWLEDGED, sent.offset(), Long.toString(number));
+                    });
         } catch (TidemarkException notTaken) {
             // A send that gets no metadata in time throws, where one without a response fails its future.
             if (notTaken.error() != ErrorCode.REQUEST_TIMED_OUT) {

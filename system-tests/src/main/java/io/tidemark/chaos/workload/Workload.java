@@ -108,7 +108,8 @@ public final class Workload implements AutoCloseable {
     /** Throws {@link IllegalArgumentException} if a client's library is not on the class path. */
     public static void requireLibrary(RunInfo run) {
         WorkloadPlan plan = run.workload();
-        if ((plan.usesKafka() || run.isSecure()) && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
+        if ((plan.usesKafka() || run.isSecure())
+                && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
             throw new IllegalArgumentException(
                     "--client kafka, --groups, --transactions, --secure and --other-clients need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
         }
@@ -165,8 +166,10 @@ public final class Workload implements AutoCloseable {
     public void drain(Runnable beforeFinalRead) {
         finishLoad();
         beforeFinalRead.run();
-        try (RecordingConsumer last =
-                new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap, recording.login(Account.CONSUMER), ""), ledger, Consumers.CORRECT)) {
+        try (RecordingConsumer last = new RecordingConsumer(
+                () -> ConsumerClient.open(client, bootstrap, recording.login(Account.CONSUMER), ""),
+                ledger,
+                Consumers.CORRECT)) {
             guarded(new FinalRead(recording, ledger, last)::run).run();
         }
     }
@@ -248,8 +251,8 @@ public final class Workload implements AutoCloseable {
         List<Endpoint> rotated = new ArrayList<>(bootstrap);
         Collections.rotate(rotated, consumers.size());
         String rack = Racks.of(recording.info()).of(consumers.size());
-        RecordingConsumer consumer =
-                new RecordingConsumer(() -> ConsumerClient.open(client, rotated, recording.login(Account.CONSUMER), rack), ledger, behaviour);
+        RecordingConsumer consumer = new RecordingConsumer(
+                () -> ConsumerClient.open(client, rotated, recording.login(Account.CONSUMER), rack), ledger, behaviour);
         consumers.add(consumer);
         return consumer;
     }

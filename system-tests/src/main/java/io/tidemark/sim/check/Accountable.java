@@ -1,7 +1,5 @@
 package io.tidemark.sim.check;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.tidemark.model.Member;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
@@ -10,12 +8,14 @@ import io.tidemark.sim.excuse.Excuses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -350,7 +350,9 @@ final class Accountable {
     }
 
     private boolean isCommitted(RecordMark record) {
-        return at(record.offset()).filter(batch -> batch.records().contains(record)).isPresent();
+        return at(record.offset())
+                .filter(batch -> batch.records().contains(record))
+                .isPresent();
     }
 
     /** Excuses what was committed in place of tiered records from the first epoch on, and what a leader below the second still commits. */
@@ -424,8 +426,9 @@ final class Accountable {
         gone.removeIf(this::isCommitted);
         if (excusedBatches > 0 || wasTruncated() || !overruled.isEmpty()) {
             for (int index = 0; index < size(); index++) {
-                List<RecordMark> owed =
-                        isExcused(index) || inOrder.get(index).wasWithheld ? List.of() : stillOwed(index).records();
+                List<RecordMark> owed = isExcused(index) || inOrder.get(index).wasWithheld
+                        ? List.of()
+                        : stillOwed(index).records();
                 batch(index).records().stream()
                         .filter(record -> !owed.contains(record))
                         .forEach(gone::add);

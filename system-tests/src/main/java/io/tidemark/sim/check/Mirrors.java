@@ -1,12 +1,12 @@
 package io.tidemark.sim.check;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.tidemark.core.log.Log;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -193,7 +193,8 @@ public final class RunChecks {
     }
 
     /** Leaders have served without tiered records from the first epoch on, and continue the tier again from the second. */
-    public void tierPrevails(TopicPartition partition, int divergedEpoch, int leaderEpoch, Predicate<BatchMark> isTiered) {
+    public void tierPrevails(
+            TopicPartition partition, int divergedEpoch, int leaderEpoch, Predicate<BatchMark> isTiered) {
         Objects.requireNonNull(accountable.get(partition)).tierPrevails(divergedEpoch, leaderEpoch, isTiered);
     }
 

@@ -50,13 +50,19 @@ public enum Checked {
                 plan.transactions().stream()
                         .anyMatch(client -> client instanceof TxnClientPlan.Writer writer && writer.commitsOffsets());
             case TIER_READS, TIERS_SETTLE -> plan.tiering().isPresent();
-            case MIRROR_COPIES, MIRROR_WRITES, MIRROR_POSITIONS, MIRRORS_SETTLE -> plan.mirroring().isPresent();
+            case MIRROR_COPIES, MIRROR_WRITES, MIRROR_POSITIONS, MIRRORS_SETTLE ->
+                plan.mirroring().isPresent();
             case MIRROR_SWITCHES ->
-                Stream.of(MirrorFault.Action.PROMOTE, MirrorFault.Action.FAILOVER, MirrorFault.Action.PROMOTE_UNPROTECTED)
+                Stream.of(
+                                MirrorFault.Action.PROMOTE,
+                                MirrorFault.Action.FAILOVER,
+                                MirrorFault.Action.PROMOTE_UNPROTECTED)
                         .anyMatch(action -> action.isIn(plan));
             case MIRROR_OFFSETS ->
                 MirrorFault.Action.MOVE_GROUP.isIn(plan)
-                        && plan.mirroring().filter(link -> link.origin() != MirrorPlan.Origin.TIDEMARK).isPresent();
+                        && plan.mirroring()
+                                .filter(link -> link.origin() != MirrorPlan.Origin.TIDEMARK)
+                                .isPresent();
         };
     }
 

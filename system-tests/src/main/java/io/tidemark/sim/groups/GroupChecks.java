@@ -232,7 +232,9 @@ final class GroupChecks {
                             && image.all(ClassicMember.class).containsKey(id));
         }
         return image.all(ConsumerMember.class).containsKey(id)
-                && (revived.contains(id) || everMisled.contains(id) || image.holders(partition).stream().allMatch(id::equals));
+                && (revived.contains(id)
+                        || everMisled.contains(id)
+                        || image.holders(partition).stream().allMatch(id::equals));
     }
 
     private void checkMembers(GroupImage before, GroupImage after) {
@@ -370,8 +372,9 @@ final class GroupChecks {
         if (isSuspended || owners.size() < 2) {
             return;
         }
-        List<Application> unfenced =
-                owners.stream().filter(owner -> !misled.contains(owner.memberId()) && !isFenced(owner, partition)).toList();
+        List<Application> unfenced = owners.stream()
+                .filter(owner -> !misled.contains(owner.memberId()) && !isFenced(owner, partition))
+                .toList();
         if (unfenced.size() > 1) {
             throw violation("OneOwner", "G3", unfenced + " read partition " + partition + " in " + image());
         }

@@ -45,7 +45,9 @@ final class Observer {
         for (Application member : List.copyOf(group.ended)) {
             Identity who = new Identity(member.memberId(), null);
             GroupImage image = group.checks.image();
-            if (image.epoch() > 1 && !who.memberId().isEmpty() && !image.all(Value.class).containsKey(who.memberId())) {
+            if (image.epoch() > 1
+                    && !who.memberId().isEmpty()
+                    && !image.all(Value.class).containsKey(who.memberId())) {
                 group.ended.remove(member);
                 SortedMap<TopicPartition, Commit> offsets = new TreeMap<>();
                 offsets.put(SimCluster.PARTITION, new Commit(0, -1, "", null));

@@ -117,7 +117,8 @@ final class OffsetsLog {
         }
         process.broker().groups().committedState(partition.partition()).ifPresent(shard -> {
             compared.put(brokerId, now);
-            boolean isCurrent = now.equals(new Compared(lastEpoch, cluster.checks().committedEnd(partition)));
+            boolean isCurrent =
+                    now.equals(new Compared(lastEpoch, cluster.checks().committedEnd(partition)));
             if (isCurrent) {
                 resumeFromDisk(brokerId);
             }

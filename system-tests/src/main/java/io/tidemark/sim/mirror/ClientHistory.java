@@ -138,7 +138,8 @@ final class ClientHistory {
         /** One that has gone back may have passed any number of offsets without records before. */
         private boolean mayHaveLostItsPlace(long offset) {
             return offset != next
-                    && log.excuses(Excuse.POLL_BEHIND_LOSS, !log.isSoundPosition(offset < next ? Long.MAX_VALUE : offset));
+                    && log.excuses(
+                            Excuse.POLL_BEHIND_LOSS, !log.isSoundPosition(offset < next ? Long.MAX_VALUE : offset));
         }
     }
 

@@ -85,11 +85,7 @@ final class ClusterWrites implements Writable {
     }
 
     private void serve(
-            SimHost host,
-            TopicPartition partition,
-            ProducedBatch batch,
-            Acks acks,
-            Consumer<@Nullable Reply> reply) {
+            SimHost host, TopicPartition partition, ProducedBatch batch, Acks acks, Consumer<@Nullable Reply> reply) {
         Optional<Partition> replica = cluster.partitionOf(host.id(), partition);
         long endBefore = replica.map(each -> each.log().end().offset()).orElse(0L);
         MirrorState mirror =
@@ -125,7 +121,8 @@ final class ClusterWrites implements Writable {
         if (host == null || process == null || isReadOnly(process)) {
             return () -> {};
         }
-        ProducedBatch batch = ProducedBatch.single(STALLED, cluster.world().clock().wallMs());
+        ProducedBatch batch =
+                ProducedBatch.single(STALLED, cluster.world().clock().wallMs());
         return () -> {
             if (process.equals(host.process())) {
                 Objects.requireNonNull(host.threads()).enter(() -> append(process, batch));

@@ -2,7 +2,6 @@ package io.tidemark.sim.mirror;
 
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.excuse.Excuse;
-import io.tidemark.sim.mirror.SourceHistory.Batch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;

@@ -35,8 +35,9 @@ final class DelayedSwitch {
         } else if (--ticksLeft == 0) {
             controller.ask(change);
         } else if (ticksLeft < 0) {
-            ProducedBatch batch =
-                    ProducedBatch.single(MirrorWorkload.PLAIN + "-late", link.cluster().world().clock().wallMs());
+            ProducedBatch batch = ProducedBatch.single(
+                    MirrorWorkload.PLAIN + "-late",
+                    link.cluster().world().clock().wallMs());
             link.clientHistory().newWriter(0, Acks.ALL).produce(link.source().writes(), batch, outcome -> {});
         }
         return ticksLeft < 0;

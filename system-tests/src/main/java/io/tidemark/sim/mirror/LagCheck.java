@@ -78,7 +78,8 @@ final class LagCheck {
                         .min()
                         .orElse(0);
         if (status.highWatermark() < lowest
-                && !log.excuses(Excuse.MISLED_STATUS, link.wasMisled() || log.history().hasLost())) {
+                && !log.excuses(
+                        Excuse.MISLED_STATUS, link.wasMisled() || log.history().hasLost())) {
             throw MirrorRule.M8.violation(
                     "the source has had offsets up to " + lowest + " for longer than the age of " + status);
         }

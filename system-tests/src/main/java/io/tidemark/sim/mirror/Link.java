@@ -35,7 +35,13 @@ final class Link {
     private boolean isOver;
 
     /** @param clients leads to the cluster */
-    Link(SimCluster cluster, Source source, KafkaNetwork clients, boolean isCompacted, Counts counts, ClientHistory clientHistory) {
+    Link(
+            SimCluster cluster,
+            Source source,
+            KafkaNetwork clients,
+            boolean isCompacted,
+            Counts counts,
+            ClientHistory clientHistory) {
         this.cluster = cluster;
         this.source = source;
         this.clients = clients;
@@ -51,7 +57,7 @@ final class Link {
             return false;
         }
         CopiedLog log = logs.get(partition.partition());
-        return log.mayBeCompactedAway(record) 
+        return log.mayBeCompactedAway(record)
                 || log.excuses(Excuse.EXPIRED_TOMBSTONES, expiresTombstones && log.isDeleted(record));
     }
 

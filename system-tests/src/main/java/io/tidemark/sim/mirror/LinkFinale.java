@@ -125,7 +125,8 @@ final class LinkFinale {
     /** One record at the source; returns the offset behind it. */
     private long write() {
         long end = log.history().endOffset();
-        source.produce(0, ProducedBatch.single("finale" + end, cluster.world().clock().wallMs()), Acks.LEADER, reply -> {});
+        source.produce(
+                0, ProducedBatch.single("finale" + end, cluster.world().clock().wallMs()), Acks.LEADER, reply -> {});
         cluster.await("the source commits", () -> log.history().endOffset() > end, MirrorWorkload.STARTED);
         return log.history().endOffset();
     }

@@ -19,7 +19,6 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.plan.MirrorFault;
-import io.tidemark.sim.plan.MirrorFault.Action;
 import io.tidemark.wire.v1.SyncLinkRequest;
 import io.tidemark.wire.v1.SyncLinkResponse;
 import java.time.Duration;
@@ -191,7 +190,8 @@ final class LinkOperator {
     /** Asks once. The checks learn of a truncation from here, and not from what the cluster makes of it. */
     void ask(MirrorChange change) {
         if (change instanceof MirrorChange.Truncate truncate) {
-            truncate.offsets().forEach((number, offset) -> link.logs().get(number).onResetAsked(offset));
+            truncate.offsets()
+                    .forEach((number, offset) -> link.logs().get(number).onResetAsked(offset));
         }
         controller.ask(change);
     }

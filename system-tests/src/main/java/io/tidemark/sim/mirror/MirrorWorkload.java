@@ -297,7 +297,8 @@ public final class MirrorWorkload {
                 && !isCompacted
                 && tiers.isEmpty()
                 && !operator.cutsOver()
-                && link.logs().stream().allMatch(log -> log.copies() && !log.history().isAmbiguous())) {
+                && link.logs().stream()
+                        .allMatch(log -> log.copies() && !log.history().isAmbiguous())) {
             new LinkFinale(link, operator, model, clients).play();
         }
     }

@@ -29,7 +29,9 @@ final class MissingRecords {
         this.copied = SourceHistory.visible(log.lastCopied().orElse(null));
         this.own = log.ownRecords();
         // A mirror that still copies gets again what a disaster has taken.
-        this.notOwed = log.isIntact() || log.copies() ? List.of() : log.cluster().checks().notOwed(log.partition());
+        this.notOwed = log.isIntact() || log.copies()
+                ? List.of()
+                : log.cluster().checks().notOwed(log.partition());
     }
 
     CopiedLog log() {

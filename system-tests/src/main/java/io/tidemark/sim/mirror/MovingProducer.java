@@ -49,7 +49,12 @@ final class MovingProducer {
     /** @param name begins its values */
     record Settings(String name, Kind kind, int partition, boolean sendsTombstones) {}
 
-    MovingProducer(SimWorld world, Settings settings, Supplier<Writable> cluster, LongConsumer onNewId, ClientHistory history) {
+    MovingProducer(
+            SimWorld world,
+            Settings settings,
+            Supplier<Writable> cluster,
+            LongConsumer onNewId,
+            ClientHistory history) {
         this.world = world;
         this.settings = settings;
         this.cluster = cluster;
@@ -114,15 +119,12 @@ final class MovingProducer {
             isRunning = false;
             return;
         }
-        writer.produce(
-                target,
-                ProducedBatch.marker(false, next, world.clock().wallMs()),
-                outcome -> {
-                    isRunning = outcome != Outcome.ACKNOWLEDGED;
-                    if (isRunning) {
-                        pause();
-                    }
-                });
+        writer.produce(target, ProducedBatch.marker(false, next, world.clock().wallMs()), outcome -> {
+            isRunning = outcome != Outcome.ACKNOWLEDGED;
+            if (isRunning) {
+                pause();
+            }
+        });
     }
 
     private void onId(OptionalLong id) {

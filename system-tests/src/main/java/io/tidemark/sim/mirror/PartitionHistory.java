@@ -82,8 +82,8 @@ final class PartitionHistory {
         SortedSet<String> keysWithLater = new TreeSet<>();
         for (SortedSet<RecordMark> each : latestFirst) {
             String key = String.valueOf(each.last().key());
-            boolean isExcused = each.stream().anyMatch(missing::excuses)
-                    || (!keysWithLater.contains(key) && mayBeCompacted(each));
+            boolean isExcused =
+                    each.stream().anyMatch(missing::excuses) || (!keysWithLater.contains(key) && mayBeCompacted(each));
             counts.add(isExcused ? MirrorCoverage.EXCUSED_RECORDS : MirrorCoverage.JUDGED_RECORDS);
             if (isExcused) {
                 values.add(valueOf(each.last()));
@@ -105,7 +105,8 @@ final class PartitionHistory {
         writes.forEach(write -> operations.add(send(write)));
         reads.forEach(read -> operations.add(poll(read)));
         Read last = reads.get(reads.size() - 1);
-        Action assignment = new Action.Assignment(Action.Via.ASSIGN, List.of(last.partition()), Action.Start.FINAL_READ);
+        Action assignment =
+                new Action.Assignment(Action.Via.ASSIGN, List.of(last.partition()), Action.Start.FINAL_READ);
         operations.add(new Operation(last.process(), Phase.OK, last.at() - 2, last.at() - 1, assignment));
         operations.sort(Comparator.comparingLong(Operation::completedAt));
         try {

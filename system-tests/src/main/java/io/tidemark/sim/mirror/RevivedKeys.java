@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 record RevivedKeys(CopiedLog log, MissingRecords missing) {
     void check() {
-        SourceHistory.Batch tip = log.copies() ? log.history().last() : log.lastCopied().orElse(null);
+        SourceHistory.Batch tip =
+                log.copies() ? log.history().last() : log.lastCopied().orElse(null);
         List<RecordMark> own = log.ownRecords();
         List<RecordMark> visible = new ArrayList<>(SourceHistory.visible(tip));
         visible.addAll(own);
@@ -25,7 +26,8 @@ record RevivedKeys(CopiedLog log, MissingRecords missing) {
                 .filter(record -> record.value() == null && isLastOfKey(record, own))
                 .toList();
         RunChecks checks = log.cluster().checks();
-        for (int broker : Objects.requireNonNull(checks.recorded(log.partition())).replicas()) {
+        for (int broker :
+                Objects.requireNonNull(checks.recorded(log.partition())).replicas()) {
             SortedMap<String, RecordMark> latest = new TreeMap<>();
             Objects.requireNonNull(checks.reread(log.partition(), broker)).stream()
                     .flatMap(batch -> batch.records().stream())
@@ -51,6 +53,7 @@ record RevivedKeys(CopiedLog log, MissingRecords missing) {
         Stream<RecordMark> atSource =
                 log.history().all().filter(Batch::wasVisible).flatMap(batch -> batch.mark.records().stream());
         return Stream.concat(atSource, own.stream())
-                .noneMatch(later -> later.offset() > tombstone.offset() && Objects.equals(later.key(), tombstone.key()));
+                .noneMatch(
+                        later -> later.offset() > tombstone.offset() && Objects.equals(later.key(), tombstone.key()));
     }
 }

@@ -51,7 +51,8 @@ final class ScriptedConsumer {
                 Absent.TOPIC_ID,
                 List.of(new FetchMessages.Partition(partition.partition(), -1, offset, -1, -1, 1)));
         var request = new FetchMessages.Request(-1, 0, 1, 1, 0, 0, -1, List.of(topic), List.of(), "");
-        SourceConnection leader = await(() -> brokers.shared(cluster.leader(partition).orElseThrow()));
+        SourceConnection leader =
+                await(() -> brokers.shared(cluster.leader(partition).orElseThrow()));
         FetchMessages.Response response =
                 await(() -> leader.call(FetchMessages.API, LAST_FETCH_BY_NAME, request, TIMEOUT));
         return response.responses().get(0).partitions().get(0).errorCode();
@@ -74,14 +75,17 @@ final class ScriptedConsumer {
         var request = new OffsetFetchMessages.Request(
                 List.of(new OffsetFetchMessages.Group(GROUP, null, -1, List.of(topic))), false);
         OffsetFetchMessages.Response found = atCoordinator(
-                OffsetFetchMessages.API, request, response -> response.groups().get(0).errorCode() == KafkaError.NONE);
+                OffsetFetchMessages.API,
+                request,
+                response -> response.groups().get(0).errorCode() == KafkaError.NONE);
         return found.groups().get(0).topics().get(0).partitions().get(0).committedOffset();
     }
 
     private <Q, R> R atCoordinator(Api<Q, R> api, Q request, Predicate<R> isServed) {
         var search = new FindCoordinatorMessages.Request(0, List.of(GROUP));
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            FindCoordinatorMessages.Coordinator found = await(() -> brokers.callAny(FindCoordinatorMessages.API, search))
+            FindCoordinatorMessages.Coordinator found = await(
+                            () -> brokers.callAny(FindCoordinatorMessages.API, search))
                     .coordinators()
                     .get(0);
             if (found.errorCode() == KafkaError.NONE) {

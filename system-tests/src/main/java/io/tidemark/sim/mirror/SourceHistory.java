@@ -230,9 +230,7 @@ public final class SourceHistory {
         SortedSet<String> keys = new TreeSet<>();
         all().filter(batch -> !batch.isMarker())
                 .forEach(batch -> batch.mark.records().stream()
-                        .filter(record -> visible.contains(record)
-                                ? batch.wasAborted
-                                : batch.wasVisible())
+                        .filter(record -> visible.contains(record) ? batch.wasAborted : batch.wasVisible())
                         .forEach(record -> keys.add(String.valueOf(record.key()))));
         return keys;
     }

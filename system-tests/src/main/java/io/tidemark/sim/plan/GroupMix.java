@@ -106,7 +106,8 @@ final class GroupMix {
         faults.forEach(fault -> timed.add(new TimedFault(random.nextInt(lengthMs), fault)));
         onCoordinator.forEach(fault -> timed.add(new TimedFault(strikeMs, fault)));
         members.stream()
-                .filter(each -> each.protocol() == Protocol.CONSUMER && !each.steps().isEmpty())
+                .filter(each ->
+                        each.protocol() == Protocol.CONSUMER && !each.steps().isEmpty())
                 .forEach(each -> timed.add(repeatFirstHeartbeats(each)));
         return timed;
     }

@@ -145,7 +145,8 @@ final class MirrorMix {
         if (origin != Origin.TIDEMARK && random.oneIn(3)) {
             added.add(new TimedFault(moment(), new MirrorFault.AtSource(Trouble.QUOTA, draw.between(300, 1_500))));
         }
-        if (promotion.isPresent() && (origin == Origin.TIDEMARK || random.fork("stall").oneIn(2))) {
+        if (promotion.isPresent()
+                && (origin == Origin.TIDEMARK || random.fork("stall").oneIn(2))) {
             added.add(new TimedFault(
                     Math.max(0, promotion.get().atMs() - 1 - random.nextInt(50)),
                     new MirrorFault.AtSource(Trouble.STALL, draw.between(300, 2_500))));

@@ -1,11 +1,11 @@
 package io.tidemark.sim.plan;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
 import io.tidemark.model.SafetyRules;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * All that a run is made of, but the choices that its parts draw: those follow from the seed and the part's name. Two runs of equal

@@ -93,8 +93,10 @@ final class AbsenceFinale {
     private void stallInTransaction() {
         shortenWait();
         int leader = recorded(KEYS).leader();
-        List<Integer> copier =
-                recorded(KEYS).replicas().stream().filter(id -> id != leader).limit(1).toList();
+        List<Integer> copier = recorded(KEYS).replicas().stream()
+                .filter(id -> id != leader)
+                .limit(1)
+                .toList();
         setMinIsr(1);
         stop(copier.get(0));
         SpentTransaction transaction = SpentTransaction.write(cluster, workload);
@@ -124,7 +126,8 @@ final class AbsenceFinale {
     }
 
     private boolean isInTransaction(List<Integer> brokers) {
-        return replicasOf(brokers).anyMatch(replica -> replica.log().transactions().openCount() > 0);
+        return replicasOf(brokers)
+                .anyMatch(replica -> replica.log().transactions().openCount() > 0);
     }
 
     private void returnTogether(List<Integer> followers) {

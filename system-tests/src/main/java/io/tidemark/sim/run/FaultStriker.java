@@ -1,6 +1,5 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.TimeSearches;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.runtime.Cancellable;
@@ -10,6 +9,7 @@ import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.SimZooKeeperBackups;
+import io.tidemark.sim.TimeSearches;
 import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.DiskFault;

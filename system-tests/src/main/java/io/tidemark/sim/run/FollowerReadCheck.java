@@ -124,7 +124,9 @@ final class FollowerReadCheck implements Racks.Observer {
             // A mirror's leader may have copied the batch again, after the source compacted it.
             boolean isEarlierCopy =
                     record.offset() < known.endOffset && cluster.checks().isCompactedElsewhere(given.partition, record);
-            if (!known.records.contains(record) && !isEarlierCopy && !cluster.checks().wasCommittedInVain(given.partition, record)) {
+            if (!known.records.contains(record)
+                    && !isEarlierCopy
+                    && !cluster.checks().wasCommittedInVain(given.partition, record)) {
                 throw new Violation(COMMITTED, "F1: " + who + " gives " + record + ", which is not committed");
             }
         }

@@ -1,16 +1,16 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.Reassigner;
-import java.util.Objects;
-import java.util.List;
 import static io.tidemark.sim.SimCluster.PARTITION;
 
 import io.tidemark.model.PartitionState;
 import io.tidemark.sim.ClusterLevers;
+import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.excuse.Excuse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 
 /** Follows {@code docs/runbooks.md} if the last copy of a batch is corrupt: stops the leader, and has a follower elected uncleanly. */
 final class LastCopyOperator {

@@ -46,11 +46,13 @@ final class SpentTransaction {
     }
 
     private void write() {
-        append(() -> leader.appendTransactional(batch(ProducedBatch.Kind.TRANSACTIONAL, 0, KEY), -1, TxnProtocol.V1, 1, 0));
+        append(() ->
+                leader.appendTransactional(batch(ProducedBatch.Kind.TRANSACTIONAL, 0, KEY), -1, TxnProtocol.V1, 1, 0));
         for (int spacer = 0; spacer < SPACERS; spacer++) {
             workload.put("spacer-" + spacer);
         }
-        append(() -> leader.appendMarker(new TxnMarker(PRODUCER, true, 0, 1), cluster.world().clock().wallMs()));
+        append(() -> leader.appendMarker(
+                new TxnMarker(PRODUCER, true, 0, 1), cluster.world().clock().wallMs()));
         // A producer's last batch is never removed.
         append(() -> leader.appendAsLeader(batch(ProducedBatch.Kind.PLAIN, 1, "later"), -1, Acks.ALL));
     }
@@ -58,7 +60,9 @@ final class SpentTransaction {
     /** Writes the record's key again. Repeated, it rolls the segments that the cleaner waits for. */
     void supersede() {
         workload.put(KEY);
-        isForgotten = Objects.requireNonNull(cluster.checks().reread(KEYS, leader.view().leader())).stream()
+        isForgotten = Objects.requireNonNull(
+                        cluster.checks().reread(KEYS, leader.view().leader()))
+                .stream()
                 .map(BatchMark::transaction)
                 .noneMatch(mark -> mark != null && mark.isControl());
     }

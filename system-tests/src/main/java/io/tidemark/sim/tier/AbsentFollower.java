@@ -45,7 +45,9 @@ final class AbsentFollower {
         steps.write(partition);
         cluster.crash(id);
         end.run();
-        steps.await("broker " + id + " stays in sync", () -> !steps.recorded(partition).inIsr(id));
+        steps.await(
+                "broker " + id + " stays in sync",
+                () -> !steps.recorded(partition).inIsr(id));
         return id;
     }
 
@@ -69,7 +71,9 @@ final class AbsentFollower {
         cluster.start(id);
         cluster.await(
                 "broker " + id + " follows",
-                () -> cluster.partitionOf(id, partition).flatMap(replica -> replica.tier().term()).isPresent(),
+                () -> cluster.partitionOf(id, partition)
+                        .flatMap(replica -> replica.tier().term())
+                        .isPresent(),
                 TierWorkload.SETTLED_WITHIN);
         log.stored().lose();
         cluster.run(KEPT_FOR);
@@ -80,8 +84,10 @@ final class AbsentFollower {
     }
 
     private void awaitEvicted() {
-        steps.await(partition + " is not evicted", () -> steps.recorded(partition).isrIds().stream()
-                .map(id -> steps.replica(id, partition).log())
-                .allMatch(local -> local.startOffset() == local.end().offset()));
+        steps.await(
+                partition + " is not evicted",
+                () -> steps.recorded(partition).isrIds().stream()
+                        .map(id -> steps.replica(id, partition).log())
+                        .allMatch(local -> local.startOffset() == local.end().offset()));
     }
 }

@@ -26,7 +26,9 @@ final class CommittedBatches {
             contested.addAll(rivals);
             contested.add(batch);
         }
-        byLastOffset.computeIfAbsent(batch.lastOffset(), unseen -> new ArrayList<>()).add(batch);
+        byLastOffset
+                .computeIfAbsent(batch.lastOffset(), unseen -> new ArrayList<>())
+                .add(batch);
     }
 
     boolean contains(BatchMark batch) {

@@ -60,7 +60,9 @@ final class FinaleSteps {
     }
 
     Partition leader(TopicPartition partition) {
-        await(partition + " has no leader", () -> cluster.currentLeader(partition).isPresent());
+        await(
+                partition + " has no leader",
+                () -> cluster.currentLeader(partition).isPresent());
         return cluster.currentLeader(partition).orElseThrow();
     }
 
@@ -72,10 +74,13 @@ final class FinaleSteps {
     }
 
     void awaitUploaded(TopicPartition partition) {
-        await(partition + " is not uploaded", () -> cluster.currentLeader(partition)
-                .filter(leader -> leader.tier().range().isPresent())
-                .filter(leader -> leader.tier().endOffset() == leader.log().end().offset())
-                .isPresent());
+        await(
+                partition + " is not uploaded",
+                () -> cluster.currentLeader(partition)
+                        .filter(leader -> leader.tier().range().isPresent())
+                        .filter(leader ->
+                                leader.tier().endOffset() == leader.log().end().offset())
+                        .isPresent());
     }
 
     /** Returns when all replicas that run have the record. */

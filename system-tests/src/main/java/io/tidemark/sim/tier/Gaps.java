@@ -53,7 +53,9 @@ final class Gaps {
         cluster.run(DELETED_WITHIN);
         List<Integer> replicas = steps.recorded(partition).replicas();
         if (losesDisks) {
-            steps.await("the trim is not recorded", () -> steps.recorded(partition).tier().startOffset() >= offset);
+            steps.await(
+                    "the trim is not recorded",
+                    () -> steps.recorded(partition).tier().startOffset() >= offset);
         }
         replicas.forEach(losesDisks ? cluster::wipe : cluster::crash);
         replicas.forEach(cluster::start);
@@ -72,7 +74,10 @@ final class Gaps {
         cluster.await(
                 "the new tier has parts",
                 () -> cluster.currentLeader(partition)
-                        .filter(leader -> leader.tier().range().filter(TierRange::hasRecords).isPresent())
+                        .filter(leader -> leader.tier()
+                                .range()
+                                .filter(TierRange::hasRecords)
+                                .isPresent())
                         .isPresent(),
                 TierWorkload.SETTLED_WITHIN);
         Runnable end = store.fail(SimStore.Outage.DOWN, OptionalInt.empty());
@@ -87,11 +92,14 @@ final class Gaps {
         long beganNs = cluster.world().clock().monotonicNs();
         steps.fill(partition, BACKLOG_BYTES);
         steps.awaitUploaded(partition);
-        long periods = (cluster.world().clock().monotonicNs() - beganNs) / store.settings().sweepInterval().toNanos();
+        long periods = (cluster.world().clock().monotonicNs() - beganNs)
+                / store.settings().sweepInterval().toNanos();
         int listings = store.wear().listingsFromStart(prefix) - before;
-        // Leader and controller each have a sweep under way and an incomplete period; the leader has two more after its opening.
+        // Leader and controller each have a sweep under way and an incomplete period; the leader has two more after its
+        // opening.
         if (listings > 2 * (periods + 2) + 2) {
-            throw TierRule.R10.violation(prefix + " is listed from its start " + listings + " times in " + periods + " periods");
+            throw TierRule.R10.violation(
+                    prefix + " is listed from its start " + listings + " times in " + periods + " periods");
         }
     }
 

@@ -100,12 +100,19 @@ final class ProducerCheck {
     private boolean excusesForgotten(BatchMark batch) {
         long offset = batch.baseOffset();
         return offset < replica.startOffset()
-                && (log.excuses().useIf(Excuse.LOST_OBJECTS, offset < log.stored().unsoundEnd())
-                        || log.excuses().useIf(Excuse.TRIMMED_PRODUCERS, offset < log.oracle().released()));
+                && (log.excuses()
+                                .useIf(
+                                        Excuse.LOST_OBJECTS,
+                                        offset < log.stored().unsoundEnd())
+                        || log.excuses()
+                                .useIf(
+                                        Excuse.TRIMMED_PRODUCERS,
+                                        offset < log.oracle().released()));
     }
 
     /** Whether the offset precedes the history, which begins after offsets that a mirror has skipped, or after deleted rivals. */
     private boolean excusesUncertain(long offset) {
-        return log.excuses().useIf(Excuse.TRIMMED_PRODUCERS, offset < history.getFirst().baseOffset());
+        return log.excuses()
+                .useIf(Excuse.TRIMMED_PRODUCERS, offset < history.getFirst().baseOffset());
     }
 }

@@ -75,7 +75,10 @@ final class ReadChecks {
                         Excuse.LOSS_IN_TIERED_LOG,
                         tiered.isEmpty()
                                 || batch.lastOffset() >= localStart
-                                || batch.baseOffset() < Math.max(log.oracle().released(), log.stored().unsoundEnd()));
+                                || batch.baseOffset()
+                                        < Math.max(
+                                                log.oracle().released(),
+                                                log.stored().unsoundEnd()));
     }
 
     private void checkAborted(String what, long offset, Probe.Fetched fetched) {
@@ -86,8 +89,8 @@ final class ReadChecks {
                 .filter(record -> record.offset() >= offset)
                 .toList();
         if (!visible.equals(committed)) {
-            throw TierRule.R6.violation(what + " with the aborted list " + fetched.aborted() + " shows " + visible
-                    + ", not " + committed);
+            throw TierRule.R6.violation(
+                    what + " with the aborted list " + fetched.aborted() + " shows " + visible + ", not " + committed);
         }
     }
 
@@ -99,13 +102,16 @@ final class ReadChecks {
         }
         Optional<BatchMark> end = log.committed()
                 .from(batch.lastOffset() + 1)
-                .filter(later -> isMarker(later) && later.details().producerId() == own.producer().id())
+                .filter(later -> isMarker(later)
+                        && later.details().producerId() == own.producer().id())
                 .findFirst();
         boolean commits = end.map(BatchMark::transaction)
                 .map(TxnMark::marker)
                 .filter(TxnMarker::commit)
                 .isPresent();
-        return commits != isShown && end.filter(marker -> excusesRivals(batch.baseOffset(), marker.lastOffset())).isPresent()
+        return commits != isShown
+                        && end.filter(marker -> excusesRivals(batch.baseOffset(), marker.lastOffset()))
+                                .isPresent()
                 ? isShown
                 : commits;
     }

@@ -27,7 +27,11 @@ final class RestoreRequest {
     }
 
     private static TierRestore of(
-            List<TieredLog> logs, SimBucket bucket, int replicationFactor, SortedMap<String, String> overrides, boolean force) {
+            List<TieredLog> logs,
+            SimBucket bucket,
+            int replicationFactor,
+            SortedMap<String, String> overrides,
+            boolean force) {
         List<Writer> writers = logs.stream()
                 .map(log -> log.stored().keys())
                 .flatMap(keys -> keys.metaNames(bucket.keys(keys.metaPrefix())).stream())

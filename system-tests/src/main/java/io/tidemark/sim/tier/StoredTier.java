@@ -65,7 +65,13 @@ final class StoredTier {
     /** Whether the binding manifest names a lost object, so that a later one may end earlier to have it uploaded again. */
     private boolean mayBeCutBack;
 
-    StoredTier(TopicPartition partition, TierKeys keys, SimBucket bucket, LogOracle oracle, Counts counts, Excuses excuses) {
+    StoredTier(
+            TopicPartition partition,
+            TierKeys keys,
+            SimBucket bucket,
+            LogOracle oracle,
+            Counts counts,
+            Excuses excuses) {
         this.excuses = excuses;
         this.partition = partition;
         this.keys = keys;
@@ -227,12 +233,14 @@ final class StoredTier {
         Manifest before = binding;
         boolean continues = before != null
                 && !before.closed()
-                && (isRestored || (!manifest.closed() && (isReattached || generationOf(before) == generationOf(manifest))));
+                && (isRestored
+                        || (!manifest.closed() && (isReattached || generationOf(before) == generationOf(manifest))));
         if (before != null && continues) {
             checkExtends(manifest, before);
         }
         boolean isNewStart = manifest.startOffset() > oracle.released();
-        if (!oracle.mayStartAt(manifest.startOffset()) && (isRestored || !excuses.useIf(Excuse.DELETED_TIER, isAbandoned))) {
+        if (!oracle.mayStartAt(manifest.startOffset())
+                && (isRestored || !excuses.useIf(Excuse.DELETED_TIER, isAbandoned))) {
             throw violation(
                     TierRule.R5,
                     manifest.name() + " starts at " + manifest.startOffset()

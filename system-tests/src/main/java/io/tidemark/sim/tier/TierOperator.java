@@ -155,8 +155,8 @@ public final class TierOperator {
         if (advice.find()) {
             long offset = Long.parseLong(advice.group(1));
             if (offset > log().stored().unsoundEnd() && !log().oracle().mayStartAt(offset)) {
-                throw TierRule.R5.violation(partition + " has lost nothing above " + log().stored().unsoundEnd()
-                        + ", and its status says: " + reason);
+                throw TierRule.R5.violation(partition + " has lost nothing above "
+                        + log().stored().unsoundEnd() + ", and its status says: " + reason);
             }
             if (isIdle() || offset > decidedOffset) {
                 counts.add(TierCoverage.DECISIONS, 1);
@@ -172,8 +172,8 @@ public final class TierOperator {
 
     private void checkEvictsNothing(Partition leader) {
         if (leader.tier().endOffset() > leader.tier().logStartOffset()) {
-            throw TierRule.R2.violation(
-                    partition + " is known to have lost objects, and may evict up to " + leader.tier().endOffset());
+            throw TierRule.R2.violation(partition + " is known to have lost objects, and may evict up to "
+                    + leader.tier().endOffset());
         }
     }
 

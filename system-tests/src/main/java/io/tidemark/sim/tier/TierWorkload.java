@@ -124,9 +124,12 @@ public final class TierWorkload {
         List<TierOperator> operators = checks.logs().stream()
                 .map(log -> new TierOperator(cluster, checks, log.partition(), plan, counts))
                 .toList();
-        await(cluster, TierRule.R10, () -> Optional.of("a leader does not continue its tier after the restore")
-                .filter(problem -> !isHopeless.getAsBoolean()
-                        && !operators.stream().allMatch(each -> each.reattach(store.bucket()))));
+        await(
+                cluster,
+                TierRule.R10,
+                () -> Optional.of("a leader does not continue its tier after the restore")
+                        .filter(problem -> !isHopeless.getAsBoolean()
+                                && !operators.stream().allMatch(each -> each.reattach(store.bucket()))));
     }
 
     /** Creates the additional topic, in a cluster that runs. */
@@ -182,7 +185,8 @@ public final class TierWorkload {
         for (TieredLog log : checks.logs()) {
             // The last reader of the history has read the others.
             if (log.recorded() != null
-                    && !(cluster.checks().isIntact(log.partition()) && log.partition().topic().equals(SimCluster.PARTITION.topic()))) {
+                    && !(cluster.checks().isIntact(log.partition())
+                            && log.partition().topic().equals(SimCluster.PARTITION.topic()))) {
                 readAll(log, probe);
             }
         }
@@ -272,7 +276,11 @@ public final class TierWorkload {
     private Optional<String> unsettled(TieredLog log) {
         PartitionState state = log.recorded();
         Manifest head = log.stored().head();
-        if (excuses(Excuse.FORGOTTEN_TIER, state == null && !log.partition().equals(TRIMMED) && cluster.checks().wasRestored())) {
+        if (excuses(
+                Excuse.FORGOTTEN_TIER,
+                state == null
+                        && !log.partition().equals(TRIMMED)
+                        && cluster.checks().wasRestored())) {
             // The backup lacks the partition, and nothing sweeps an unknown one.
             return Optional.empty();
         }
@@ -318,7 +326,9 @@ public final class TierWorkload {
         long unstableBytes = state.mirror().isMirror()
                 ? leader.log().bytesBehindEnd(leader.view().lastStableOffset())
                 : 0;
-        excuses(Excuse.UNSTABLE_TAIL, plan.local().bytes() > 0 && unstableBytes > plan.local().bytes());
+        excuses(
+                Excuse.UNSTABLE_TAIL,
+                plan.local().bytes() > 0 && unstableBytes > plan.local().bytes());
         long mostBytes = Math.max(plan.local().bytes(), unstableBytes) + 2L * TierSetup.SEGMENT_BYTES;
         return state.replicas().stream()
                 .filter(id -> plan.local().bytes() > 0

@@ -63,8 +63,13 @@ final class TieredLog {
         this.partition = first.partition();
         this.counts = counts;
         this.oracle = new LogOracle(retention);
-        this.stored =
-                new StoredTier(partition, new TierKeys(first.topicId(), partition.partition()), bucket, oracle, counts, cluster.checks().excuses());
+        this.stored = new StoredTier(
+                partition,
+                new TierKeys(first.topicId(), partition.partition()),
+                bucket,
+                oracle,
+                counts,
+                cluster.checks().excuses());
     }
 
     TopicPartition partition() {
@@ -161,9 +166,13 @@ final class TieredLog {
         }
         if (tier.lossEpoch() > divergedEpoch) {
             cluster.checks()
-                    .tierPrevails(partition, divergedEpoch, tier.lossEpoch(), batch -> tiered(batch.baseOffset())
-                            .filter(batch::isSame)
-                            .isPresent());
+                    .tierPrevails(
+                            partition,
+                            divergedEpoch,
+                            tier.lossEpoch(),
+                            batch -> tiered(batch.baseOffset())
+                                    .filter(batch::isSame)
+                                    .isPresent());
             divergedEpoch = NEVER;
         }
     }
@@ -269,9 +278,7 @@ final class TieredLog {
     private void checkRecorded(ReplicaMirror leader, PartitionState state) {
         TierState tier = state.tier();
         long known = Math.max(stored.coveredEnd(), oracle.givenUp());
-        if (!tier.hasHadParts()
-                || isPurged(tier.generation())
-                || leader.startOffset() <= known) {
+        if (!tier.hasHadParts() || isPurged(tier.generation()) || leader.startOffset() <= known) {
             return;
         }
         if (leader.startOffset() > (cluster.checks().wasRestored() ? highestRecordedStart : tier.startOffset())) {
@@ -312,11 +319,14 @@ final class TieredLog {
     private boolean checkProducers(ReplicaMirror mirror) {
         BatchMark last = mirror.batches().get(mirror.batches().size() - 1);
         Optional<Partition> replica = replica(mirror);
-        if (replica.isEmpty() || mirror.logEnd() != last.lastOffset() + 1 || !committed().contains(last)) {
+        if (replica.isEmpty()
+                || mirror.logEnd() != last.lastOffset() + 1
+                || !committed().contains(last)) {
             return false;
         }
         try {
-            new ProducerCheck(this, mirror).check(replica.get().log().transactions().producers());
+            new ProducerCheck(this, mirror)
+                    .check(replica.get().log().transactions().producers());
         } catch (KafkaStorageException fenced) {
             // Its disk has failed. The log is checked again when the next process has loaded it.
         }

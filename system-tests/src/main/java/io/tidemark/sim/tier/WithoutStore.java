@@ -46,7 +46,8 @@ final class WithoutStore {
     /** A follower whose store hangs serves a consumer of evicted records from its cache, or sends it away. */
     void readAtFollower(TopicPartition partition, Racks racks) {
         Optional<Integer> follower = steps.follower(partition)
-                .filter(id -> racks.count() > 0 && steps.replica(id, partition).log().startOffset() > 0);
+                .filter(id ->
+                        racks.count() > 0 && steps.replica(id, partition).log().startOffset() > 0);
         if (follower.isEmpty()) {
             return;
         }
@@ -131,8 +132,10 @@ final class WithoutStore {
     }
 
     private void replaceDisk(int id, TopicPartition partition, OptionalInt withoutStore) {
-        long endOffset =
-                steps.replica(steps.recorded(partition).leader(), partition).log().end().offset();
+        long endOffset = steps.replica(steps.recorded(partition).leader(), partition)
+                .log()
+                .end()
+                .offset();
         Runnable end = store.fail(SimStore.Outage.DOWN, withoutStore);
         cluster.wipe(id);
         cluster.start(id);

@@ -24,7 +24,8 @@ final class CoordinatorLog {
     private final SortedMap<Long, String> idsByProducer = new TreeMap<>();
 
     CoordinatorLog(RunChecks cluster, List<TopicPartition> partitions) {
-        this.partitions = partitions.stream().map(each -> new Lineage(cluster, each)).toList();
+        this.partitions =
+                partitions.stream().map(each -> new Lineage(cluster, each)).toList();
     }
 
     /** @param onLoss gets the id of each lost record; the id's value here is wrong until its next record */

@@ -61,7 +61,8 @@ final class Ledger {
                 .flatMap(mark -> Stream.ofNullable(
                         RecordCodec.decode(LogContents.bytes(Objects.requireNonNull(mark.key())), null)))
                 .map(GroupRecord::key)
-                .filter(key -> key.kind() == RecordKey.Kind.PENDING_OFFSET || key.kind() == RecordKey.Kind.ENDED_TRANSACTION)
+                .filter(key ->
+                        key.kind() == RecordKey.Kind.PENDING_OFFSET || key.kind() == RecordKey.Kind.ENDED_TRANSACTION)
                 .anyMatch(key -> coordinators.idOf(key.producerId()).equals(group));
         if (cluster.excuses().useIf(Excuse.LOST_TXN_OFFSETS, isReached)) {
             transactions.values().stream()
@@ -209,7 +210,10 @@ final class Ledger {
     }
 
     private void checkRefusal(Transaction transaction) {
-        if (transaction.isRefused && transaction.isCommitted() && !transaction.isRepeated && !transaction.session.lostState) {
+        if (transaction.isRefused
+                && transaction.isCommitted()
+                && !transaction.isRepeated
+                && !transaction.session.lostState) {
             throw TxnRule.T3.violation(transaction + " is committed, but its producer reported that the commit failed");
         }
     }

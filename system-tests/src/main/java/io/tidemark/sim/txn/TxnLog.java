@@ -76,7 +76,9 @@ final class TxnLog {
     }
 
     private void onLoss(Lineage.Loss loss) {
-        loss.lost().forEach(batch -> ledger.onLostBatch(topic, Objects.requireNonNull(batch.transaction()).producer()));
+        loss.lost()
+                .forEach(batch -> ledger.onLostBatch(
+                        topic, Objects.requireNonNull(batch.transaction()).producer()));
         former.add(records);
         records = new TxnRecords(topic);
         loss.kept().forEach(records::apply);
@@ -157,7 +159,8 @@ final class TxnLog {
             if (entry.status == Status.ABORTED) {
                 aborted++;
             } else if (!records.mayPass(offset, read)
-                    && former.stream().noneMatch(old -> (mayBeOld || old.has(entry.record)) && old.mayPass(offset, read))) {
+                    && former.stream()
+                            .noneMatch(old -> (mayBeOld || old.has(entry.record)) && old.mayPass(offset, read))) {
                 throw TxnRule.T2.violation(reader + " skips " + entry + " of " + partition);
             }
         }

@@ -204,7 +204,9 @@ public final class TxnWorkload {
         logs.forEach((topic, log) -> {
             if (ledger.hasLostState() || !cluster.checks().isIntact(topic.partition())) {
                 cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
-                replicas(topic).values().forEach(replica -> log.restsAt(replica.log().end().offset()));
+                replicas(topic)
+                        .values()
+                        .forEach(replica -> log.restsAt(replica.log().end().offset()));
                 awaitOk(
                         operator,
                         "an operator cannot abort what hangs in " + topic.text(),
@@ -226,8 +228,8 @@ public final class TxnWorkload {
         cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
         logs.forEach((topic, log) -> replicas(topic).forEach(log::checkReplica));
         ledger.committed()
-                .forEach(transaction -> transaction.writes.forEach(write ->
-                        Objects.requireNonNull(logs.get(write.topic())).checkHolds(transaction, write)));
+                .forEach(transaction -> transaction.writes.forEach(
+                        write -> Objects.requireNonNull(logs.get(write.topic())).checkHolds(transaction, write)));
     }
 
     /** Whether the group has pending offsets, and a loss has reached the transaction of each. */

@@ -32,7 +32,13 @@ final class SecurityCheckTest {
         RunInfo plain = run.recording.info();
         RunFolder.write(
                 directory.resolve("run.json"),
-                new RunInfo("random", 1, plain.durationMs(), Map.of(RunInfo.SECURE, "on"), plain.workload(), plain.promises()));
+                new RunInfo(
+                        "random",
+                        1,
+                        plain.durationMs(),
+                        Map.of(RunInfo.SECURE, "on"),
+                        plain.workload(),
+                        plain.promises()));
         RunFolder.write(run.folder.connections(), Connections.beginningWith(22));
         run.send();
     }
@@ -94,7 +100,8 @@ final class SecurityCheckTest {
 
     private void attemptAll(Attempt.Result result) {
         for (Attempt.Call call : Attempt.Call.values()) {
-            run.recording.attempted(new Attempt(run.recording.nowNanos(), ScriptedRun.ONE, Account.STRANGER, call, result));
+            run.recording.attempted(
+                    new Attempt(run.recording.nowNanos(), ScriptedRun.ONE, Account.STRANGER, call, result));
         }
     }
 

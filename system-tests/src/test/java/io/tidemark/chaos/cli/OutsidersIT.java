@@ -25,8 +25,14 @@ final class OutsidersIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shouldFailARunWhoseBrokersTakeAnOutsiderForASuperUser() {
         Invocation run = Invocation.of(
-                "run", "--secure", "--config=acl.super.users=operator,stranger", "--nemeses=client-crash", "--seed=1",
-                "--duration=5s", "--zookeepers=1", "--out=" + directory);
+                "run",
+                "--secure",
+                "--config=acl.super.users=operator,stranger",
+                "--nemeses=client-crash",
+                "--seed=1",
+                "--duration=5s",
+                "--zookeepers=1",
+                "--out=" + directory);
 
         assertThat(run.exitCode()).as(run.output()).isEqualTo(1);
         RunFolder folder = new RunFolder(directory);
@@ -35,6 +41,11 @@ final class OutsidersIT {
                 .filteredOn(attempt -> attempt.result() == Attempt.Result.ADMITTED)
                 .allMatch(attempt -> attempt.account() == Account.STRANGER)
                 .extracting(Attempt::call)
-                .containsOnly(Attempt.Call.WRITE, Attempt.Call.READ, Attempt.Call.GRANT, Attempt.Call.KAFKA_WRITE, Attempt.Call.KAFKA_READ);
+                .containsOnly(
+                        Attempt.Call.WRITE,
+                        Attempt.Call.READ,
+                        Attempt.Call.GRANT,
+                        Attempt.Call.KAFKA_WRITE,
+                        Attempt.Call.KAFKA_READ);
     }
 }

@@ -49,10 +49,12 @@ final class OneLeaderTest {
                 .hasMessage("I9: brokers 1 and 2 both lead t-0 in epoch 0");
     }
 
-    // Fails if: a restore excuses an epoch that the clock or its leader's disk covers, or one that no mirror has driven above it
+    // Fails if: a restore excuses an epoch that the clock or its leader's disk covers, or one that no mirror has driven
+    // above it
     @ParameterizedTest
     @CsvSource({"true, 50, 1, true", "true, 50, 2, false", "true, 51, 1, false", "false, 50, 1, false"})
-    void shouldExcuseAfterARestoreOnlyAMirrorsEpochAboveTheClock(boolean isMirror, long floor, int lostDisk, boolean isExcused) {
+    void shouldExcuseAfterARestoreOnlyAMirrorsEpochAboveTheClock(
+            boolean isMirror, long floor, int lostDisk, boolean isExcused) {
         PartitionState high = CheckRig.state(1, 50, 50, 1, 2, 3)
                 .withMirror(isMirror ? MirrorState.copying("old", new UUID(1, 1), 0) : MirrorState.NONE);
         rig.replica(1).shows(high, Role.LEADER, 1);

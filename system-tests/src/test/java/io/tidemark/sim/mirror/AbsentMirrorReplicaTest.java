@@ -69,7 +69,8 @@ final class AbsentMirrorReplicaTest {
         rig.settle();
         // It excuses the value, since its tombstone has expired.
         rig.cluster.checks().compareReplicas();
-        RevivedKeys keys = new RevivedKeys(rig.log(), new MissingRecords(rig.log(), rig.history().endOffset(), false));
+        RevivedKeys keys = new RevivedKeys(
+                rig.log(), new MissingRecords(rig.log(), rig.history().endOffset(), false));
 
         assertThatThrownBy(keys::check).hasMessageContainingAll("broker " + away, "the tombstone at 3 deleted");
     }

@@ -55,7 +55,8 @@ final class MirrorChecksTest {
         MirrorRig rig = new MirrorRig(Origin.KAFKA_4, 0, "cleanup.policy=compact");
         ProducerStamp producer = new ProducerStamp(7, (short) 0, 0);
         rig.write(rig.batch(ProducedBatch.Kind.TRANSACTIONAL, producer, "k", "aborted"));
-        rig.write(ProducedBatch.marker(false, producer, rig.cluster.world().clock().wallMs()));
+        rig.write(ProducedBatch.marker(
+                false, producer, rig.cluster.world().clock().wallMs()));
         for (int pass = 0; pass < 3; pass++) {
             rig.write(2);
             rig.cluster.run(Duration.ofSeconds(1));

@@ -129,7 +129,8 @@ final class MirrorRig {
 
     /** One attempt. */
     Writable.Outcome writeHere(ProducedBatch batch) {
-        return this.<Writable.Reply>call(done -> writes.produce(0, batch, Acks.ALL, done)).outcome();
+        return this.<Writable.Reply>call(done -> writes.produce(0, batch, Acks.ALL, done))
+                .outcome();
     }
 
     long newProducerId() {

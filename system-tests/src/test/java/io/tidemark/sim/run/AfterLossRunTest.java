@@ -49,7 +49,8 @@ final class AfterLossRunTest {
                 .toList();
 
         assertThat(results).allMatch(result -> result.violated().isEmpty());
-        assertThat(results.stream().flatMap(result -> result.excuses().stream())).containsOnly(Excuse.LOST_COPIES);
+        assertThat(results.stream().flatMap(result -> result.excuses().stream()))
+                .containsOnly(Excuse.LOST_COPIES);
     }
 
     // Fails if: PowerLosses.mayTake() returns true
@@ -82,7 +83,8 @@ final class AfterLossRunTest {
 
     private static Stream<SimPlan> plans(SafetyRules rules, boolean hasGroups) {
         int groups = hasGroups ? 1 : 0;
-        Mix mix = new Mix(new TreeSet<>(), Mix.ORDINARY.steps(), rules, TruncationMode.LEADER_EPOCH, groups, 1 - groups, 0, 0);
+        Mix mix = new Mix(
+                new TreeSet<>(), Mix.ORDINARY.steps(), rules, TruncationMode.LEADER_EPOCH, groups, 1 - groups, 0, 0);
         return LongStream.rangeClosed(1, SEEDS)
                 .mapToObj(seed -> FaultMix.draw(seed, mix).withLengthMs(LENGTH_MS))
                 .filter(plan -> plan.shape().flush() == FlushMode.ASYNC)
@@ -105,7 +107,8 @@ final class AfterLossRunTest {
                     .map(writer -> new Link(new Target.Host(writer.id()), broker))
                     .forEach(link -> faults.add(new NetworkFault.Duplicate(link, 100, 1, LENGTH_MS)));
         }
-        return plan.withFaults(faults.stream().map(fault -> new TimedFault(atMs, fault)).toList());
+        return plan.withFaults(
+                faults.stream().map(fault -> new TimedFault(atMs, fault)).toList());
     }
 
     private static List<Target> brokers(SimPlan plan) {

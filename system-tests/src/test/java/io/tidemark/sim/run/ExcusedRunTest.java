@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** An excuse covers what its cause can reach, so a planted fault is found in a run that has used one. */
 final class ExcusedRunTest {
     private static final int SEEDS = 60;
-    private static final Predicate<RunResult> AFTER_A_LOSS = result -> result.counts().excused() > 0;
+    private static final Predicate<RunResult> AFTER_A_LOSS =
+            result -> result.counts().excused() > 0;
 
     private static final String BLACKOUT = "at 150ms power-loss 1 2 3 down 20ms\n";
 

@@ -1,7 +1,5 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.plan.PlanText;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.SafetyRule;
@@ -9,8 +7,10 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.Trace;
 import io.tidemark.sim.plan.FaultMix;
 import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.PlanText;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

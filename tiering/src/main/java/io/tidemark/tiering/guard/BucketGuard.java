@@ -53,7 +53,12 @@ public final class BucketGuard {
 
     /** The same with planted faults. */
     public BucketGuard(
-            Optional<Bucket> store, Owner owner, Scheduler scheduler, Clock clock, MeterRegistry registry, SafetyRules rules) {
+            Optional<Bucket> store,
+            Owner owner,
+            Scheduler scheduler,
+            Clock clock,
+            MeterRegistry registry,
+            SafetyRules rules) {
         this.rules = rules;
         health = new StoreHealth(clock);
         StoreMeters meters = new StoreMeters(registry);
@@ -76,7 +81,8 @@ public final class BucketGuard {
     }
 
     private ObjectStore gate(ObjectStore store) {
-        ObjectStore confirmed = new ConfirmedStore(rules.keeps(SafetyRule.OBJECT_IS_PUT_ONCE) ? new PutOnceStore(store) : store, watch);
+        ObjectStore confirmed =
+                new ConfirmedStore(rules.keeps(SafetyRule.OBJECT_IS_PUT_ONCE) ? new PutOnceStore(store) : store, watch);
         return new GatedStore(() -> watch.firstCheck().thenApply(checked -> {
             watch.requireVerified();
             return confirmed;

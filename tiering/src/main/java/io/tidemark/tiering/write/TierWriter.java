@@ -207,7 +207,9 @@ public final class TierWriter implements ManifestSource {
 
     private void updateTrust(long nowNs) {
         boolean isUnreadable = confirmed == null && failure != null && failure.state() == State.STUCK;
-        boolean isRecorded = recorder.hasRecordedParts() || writers.hasOldController(nowNs) || !keeps(SafetyRule.PARTS_ARE_RECORDED_FIRST);
+        boolean isRecorded = recorder.hasRecordedParts()
+                || writers.hasOldController(nowNs)
+                || !keeps(SafetyRule.PARTS_ARE_RECORDED_FIRST);
         TierTrust next = isRecorded && !doubts.exist() ? TierTrust.FULL : TierTrust.DOUBTED;
         if (isUnreadable || !doubts.losses().isEmpty()) {
             next = TierTrust.LOST;

@@ -1,9 +1,9 @@
 package io.tidemark.core.log.cleaner;
 
-import io.tidemark.model.SafetyRule;
-import io.tidemark.model.SafetyRules;
 import io.tidemark.core.log.cleaner.internal.DeletionHold;
 import io.tidemark.core.log.segment.LogTime;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.MarkerBatch;

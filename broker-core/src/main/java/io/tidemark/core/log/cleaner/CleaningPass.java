@@ -191,7 +191,8 @@ final class CleaningPass implements CleanerWork {
         }
         BatchFilter.Bounds bounds = new BatchFilter.Bounds(
                 end, made.firstDirty(), now, log.deletions().hold());
-        filter = new BatchFilter(begun(), tools.map(), bounds, stats, log.deletions().rules());
+        filter = new BatchFilter(
+                begun(), tools.map(), bounds, stats, log.deletions().rules());
     }
 
     private Outcome beginGroup() {

@@ -141,8 +141,9 @@ public final class CommandMapper {
     }
 
     public static DescribeLogEndsResponse toWire(LogEnds ends) {
-        DescribeLogEndsResponse.Builder wire =
-                DescribeLogEndsResponse.newBuilder().setBrokerEpoch(ends.brokerEpoch()).setEpochCeiling(ends.epochCeiling());
+        DescribeLogEndsResponse.Builder wire = DescribeLogEndsResponse.newBuilder()
+                .setBrokerEpoch(ends.brokerEpoch())
+                .setEpochCeiling(ends.epochCeiling());
         for (LogEndAnswer end : ends.ends()) {
             LogEnd.Builder added = wire.addEndsBuilder()
                     .setTopic(end.partition().topic())
@@ -163,7 +164,9 @@ public final class CommandMapper {
                         end.getPresent(),
                         end.getLastEpoch(),
                         end.getLogEndOffset(),
-                        end.hasHistory() ? Optional.of(LogHistoryMapper.fromWire(end.getHistory())) : Optional.empty())));
+                        end.hasHistory()
+                                ? Optional.of(LogHistoryMapper.fromWire(end.getHistory()))
+                                : Optional.empty())));
         return new LogEnds(wire.getBrokerEpoch(), ends, wire.hasEpochCeiling() ? wire.getEpochCeiling() : -1);
     }
 
