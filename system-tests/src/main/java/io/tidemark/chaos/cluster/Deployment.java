@@ -129,6 +129,7 @@ final class Deployment {
                 .classPathOptions(HarnessClasses.location().toString()));
         if (host.role() == Host.Role.BROKER) {
             write(config, lines(brokerSettings(host)));
+            command.addAll(new Distribution(from).versionOptions());
             command.addAll(plan.jvmOptions());
             command.addAll(List.of(
                     ChaosBroker.class.getName(),

@@ -1,6 +1,8 @@
 package io.tidemark.chaos.cluster;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +27,16 @@ public record Distribution(Path home) {
         archive().ifPresent(archive -> options.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off")));
         options.addAll(List.of("-cp", home.resolve("lib/*") + File.pathSeparator + more));
         return options;
+    }
+
+    /** Tells a JVM the version, as the launchers do: the jars of all builds have the same. The first releases lack the file. */
+    List<String> versionOptions() {
+        Path file = home.resolve("VERSION");
+        try {
+            return Files.exists(file) ? List.of("-Dtidemark.build.version=" + Files.readString(file).strip()) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
     }
 
     /** The newest one of the servers. A JVM ignores one that does not fit. */
