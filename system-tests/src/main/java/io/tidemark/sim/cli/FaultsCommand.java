@@ -29,7 +29,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "faults",
         description = {
-            "Check that each planted fault is found by three seeds of the default mix.",
+            "Check that each planted fault is found by three seeds of its mix.",
             "",
             "Exits with 2 if a fault is not found within the run and time limits,",
             "and with 1 if one of those seeds is violated without the fault too."
@@ -127,9 +127,8 @@ final class FaultsCommand implements Callable<Integer> {
         Mix control = fault.mix().with(SafetyRules.ALL).with(Mix.ORDINARY.truncation());
         Optional<String> violated =
                 new SimRun(FaultMix.draw(seed, control), Trace.OFF).run().violated();
-        violated.ifPresent(name -> out.println("VIOLATED " + name + " without a planted fault: replay " + seed
-                + " --transactions-one-in " + control.transactionsOneIn() + " --tiered-one-in " + control.tieredOneIn()
-                + " --mirrored-one-in " + control.mirroredOneIn()));
+        violated.ifPresent(name -> out.println(
+                "VIOLATED " + name + " without a planted fault: replay " + seed + " " + MixOptions.words(control)));
         return violated.isEmpty();
     }
 

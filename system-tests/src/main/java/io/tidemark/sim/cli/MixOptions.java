@@ -111,29 +111,33 @@ final class MixOptions {
 
     /** The options that ask for this mix again; empty for the ordinary one. */
     String words() {
-        Mix mix = mix();
+        return words(mix());
+    }
+
+    /** The same for any mix. */
+    static String words(Mix mix) {
         List<String> words = new ArrayList<>();
         if (mix.steps() != Mix.ORDINARY.steps()) {
-            words.add("--steps " + steps);
+            words.add("--steps " + mix.steps());
         }
         if (!mix.families().equals(Mix.ORDINARY.families())) {
             words.add("--faults " + (mix.families().isEmpty() ? NONE : familyWords(mix)));
         }
-        if (groupsOneIn != Mix.ORDINARY.groupsOneIn()) {
-            words.add("--groups-one-in " + groupsOneIn);
+        if (mix.groupsOneIn() != Mix.ORDINARY.groupsOneIn()) {
+            words.add("--groups-one-in " + mix.groupsOneIn());
         }
-        if (transactionsOneIn != Mix.ORDINARY.transactionsOneIn()) {
-            words.add("--transactions-one-in " + transactionsOneIn);
+        if (mix.transactionsOneIn() != Mix.ORDINARY.transactionsOneIn()) {
+            words.add("--transactions-one-in " + mix.transactionsOneIn());
         }
-        if (tieredOneIn != Mix.ORDINARY.tieredOneIn()) {
-            words.add("--tiered-one-in " + tieredOneIn);
+        if (mix.tieredOneIn() != Mix.ORDINARY.tieredOneIn()) {
+            words.add("--tiered-one-in " + mix.tieredOneIn());
         }
-        if (mirroredOneIn != Mix.ORDINARY.mirroredOneIn()) {
-            words.add("--mirrored-one-in " + mirroredOneIn);
+        if (mix.mirroredOneIn() != Mix.ORDINARY.mirroredOneIn()) {
+            words.add("--mirrored-one-in " + mix.mirroredOneIn());
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {
-            words.add("--truncation " + truncation);
+            words.add("--truncation high-watermark");
         }
         return String.join(" ", words);
     }

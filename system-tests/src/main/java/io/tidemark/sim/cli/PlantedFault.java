@@ -7,7 +7,6 @@ import io.tidemark.sim.plan.Mix;
 import io.tidemark.sim.plan.RestoreSequence;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * A fault that brokers can be made to have.
@@ -15,10 +14,9 @@ import java.util.stream.Collectors;
  * @param name by which the command line knows it
  * @param text what it is
  * @param rule that it breaks, as documents name it
- * @param waived what is switched off for it
  * @param mix that runs are drawn from
  */
-record PlantedFault(String name, String text, String rule, String waived, Mix mix) {
+record PlantedFault(String name, String text, String rule, Mix mix) {
     /** All of them. */
     static List<PlantedFault> all() {
         List<PlantedFault> all = new ArrayList<>();
@@ -26,7 +24,6 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
                 "truncation",
                 "truncation to the high watermark",
                 "I1",
-                "--truncation high-watermark",
                 Mix.ORDINARY.with(TruncationMode.HIGH_WATERMARK)));
         for (SafetyRule rule : SafetyRule.values()) {
             all.add(of(rule));
@@ -39,44 +36,39 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
         List<SafetyRule> waived = new ArrayList<>();
         waived.add(rule);
         rule.shieldedBy().ifPresent(waived::add);
-        String words = waived.stream().map(one -> "--without " + one.name()).collect(Collectors.joining(" "));
         SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
-        Mix mix = Mix.ORDINARY.with(rules);
-        if (rule.rule().startsWith("T")
-                || rule == SafetyRule.PART_LISTS_LATER_ABORTS
-                || rule == SafetyRule.FOLLOWER_SERVES_STABLE
-                || rule == SafetyRule.ONLY_LEADER_REJECTS_OFFSET) {
-            // A run without transactions cannot show it: it has neither READ_COMMITTED nor a model of Kafka's consumer.
-            words += " --transactions-one-in 1";
-            mix = mix.withTransactionsOneIn(1);
-        }
-        if (rule.rule().equals("I23")) {
-            words += " --faults restore";
-            mix = RestoreSequence.MIX.with(rules);
-        }
-        if (rule == SafetyRule.LATE_HEARTBEAT_RELEASES_NOTHING) {
-            words += " --groups-one-in 1 --transactions-one-in 0 --tiered-one-in 0 --mirrored-one-in 0";
-            mix = new Mix(mix.families(), mix.steps(), rules, mix.truncation(), 1, 0, 0, 0);
-        }
-        if (rule.rule().startsWith("R")) {
-            words += " --tiered-one-in 1";
-            mix = mix.withTieredOneIn(1);
-        }
-        if (rule.rule().startsWith("M")) {
-            words += " --mirrored-one-in 1";
-            mix = mix.withMirroredOneIn(1);
-        }
-        if (rule == SafetyRule.ENDED_WAIT_IS_TOLD || rule == SafetyRule.INTERRUPTED_COPY_RESTARTS) {
+        return new PlantedFault(
+                rule.name(), rule.fault(), rule.rule(), mixFor(rule).with(rules));
+    }
+
+    /** The options that plant it, and ask for its mix. */
+    String waived() {
+        return MixOptions.words(mix);
+    }
+
+    /** One in which most plans have what the fault needs. */
+    private static Mix mixFor(SafetyRule rule) {
+        Mix mix = Mix.ORDINARY;
+        return switch (rule) {
+            // Only a run with transactions has READ_COMMITTED, and a model of Kafka's consumer.
+            case FOLLOWER_SERVES_STABLE, ONLY_LEADER_REJECTS_OFFSET -> mix.withTransactionsOneIn(1);
+            case PART_LISTS_LATER_ABORTS -> mix.withTransactionsOneIn(1).withTieredOneIn(1);
+            case LATE_HEARTBEAT_RELEASES_NOTHING ->
+                new Mix(mix.families(), mix.steps(), mix.rules(), mix.truncation(), 1, 0, 0, 0);
             // A run with any of these plays no finale of an absence.
-            words += " --transactions-one-in 0 --tiered-one-in 0 --mirrored-one-in 0";
-            mix = mix.withTransactionsOneIn(0).withTieredOneIn(0).withMirroredOneIn(0);
-        }
-        if (rule == SafetyRule.DAMAGED_LEADER_HOLDS_READERS || rule == SafetyRule.SEARCH_REMEMBERS_DAMAGE) {
-            // Few plans of the ordinary mix flip a bit.
-            words += " --faults network,process,operator,damage"
-                    + " --groups-one-in 0 --transactions-one-in 0 --tiered-one-in 0 --mirrored-one-in 0";
-            mix = Mix.DAMAGE.with(rules);
-        }
-        return new PlantedFault(rule.name(), rule.fault(), rule.rule(), words, mix);
+            case ENDED_WAIT_IS_TOLD, INTERRUPTED_COPY_RESTARTS ->
+                mix.withTransactionsOneIn(0).withTieredOneIn(0).withMirroredOneIn(0);
+            case DAMAGED_LEADER_HOLDS_READERS, SEARCH_REMEMBERS_DAMAGE -> Mix.DAMAGE;
+            default -> mixForSubject(rule.rule());
+        };
+    }
+
+    private static Mix mixForSubject(String rule) {
+        return switch (rule.charAt(0)) {
+            case 'T' -> Mix.ORDINARY.withTransactionsOneIn(1);
+            case 'R' -> Mix.ORDINARY.withTieredOneIn(1);
+            case 'M' -> Mix.ORDINARY.withMirroredOneIn(1);
+            default -> rule.equals("I23") ? RestoreSequence.MIX : Mix.ORDINARY;
+        };
     }
 }
