@@ -52,6 +52,9 @@ final class ScriptedSource implements Sources {
     /** Whether a quota empties every response to a fetch. */
     boolean throttles;
 
+    /** Added to the next end of an epoch that it tells. */
+    long epochEndError;
+
     /** A fetch that asks for more gets no records, as from a remote storage that is too slow. */
     int mostBytesInTime = Integer.MAX_VALUE;
 
@@ -179,10 +182,12 @@ final class ScriptedSource implements Sources {
     private OffsetForLeaderEpochMessages.Response epochEnd(OffsetForLeaderEpochMessages.Partition asked) {
         int epoch = Objects.requireNonNullElse(epochs.floorKey(asked.leaderEpoch()), asked.leaderEpoch());
         Map.Entry<Integer, Long> next = epochs.higherEntry(asked.leaderEpoch());
+        long told = (next == null ? endOffset : next.getValue()) + epochEndError;
+        epochEndError = 0;
         return new OffsetForLeaderEpochMessages.Response(List.of(new OffsetForLeaderEpochMessages.TopicResult(
                 CopyRig.NAME.topic(),
                 List.of(new OffsetForLeaderEpochMessages.PartitionResult(
-                        fence(asked.currentLeaderEpoch()), 0, epoch, next == null ? endOffset : next.getValue())))));
+                        fence(asked.currentLeaderEpoch()), 0, epoch, told)))));
     }
 
     private FetchMessages.Response fetch(FetchMessages.Request request) {

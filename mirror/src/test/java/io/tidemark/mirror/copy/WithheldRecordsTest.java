@@ -142,6 +142,19 @@ final class WithheldRecordsTest {
         assertThat(reach(3)).isEqualTo(Long.MAX_VALUE);
     }
 
+    // M7. Fails if: PartitionCopy.sourceEpochEnd trusts one response
+    @Test
+    void shouldLeaveAnEpochOpenWhoseEndTwoResponsesDisagreeOn() {
+        behindBy(8);
+
+        source.epochEndError = 4;
+        source.elect(4);
+        rig.settle();
+
+        assertThat(source.epochEndError).as("the wrong end was told").isZero();
+        assertThat(reach(3)).isEqualTo(Long.MAX_VALUE);
+    }
+
     // M7. Fails if: MirrorReach ignores removedBelow
     @Test
     void shouldNotLetARemovedPositionWaitAfterAReset() {
