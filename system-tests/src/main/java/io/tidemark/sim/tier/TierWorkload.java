@@ -229,10 +229,11 @@ public final class TierWorkload {
             return;
         }
         if (!plan.retention().equals(TierPlan.Limit.NONE)) {
-            // A restore moves the wall clock by a minute, which retention ignores in a broker that kept running.
-            if (plan.retention().bytes() > 0 || !cluster.checks().wasRestored()) {
-                outages.retain(TRIMMED, plan.retention());
+            if (plan.retention().bytes() <= 0 && cluster.checks().wasRestored()) {
+                // A restore moves the wall clock by a minute, which retention ignores in a broker that kept running.
+                outages.restartBrokers(TRIMMED);
             }
+            outages.retain(TRIMMED, plan.retention());
         } else if (!TierSetup.isSet(cluster, TRIMMED.topic(), TierSetup.COPY_DISABLE)) {
             outages.replicate(TRIMMED, operator);
         }

@@ -74,6 +74,17 @@ final class WithoutStore {
         });
     }
 
+    /** Returns when the cluster is at rest again, and the partition's leader has opened its tier. */
+    void restartBrokers(TopicPartition partition) {
+        cluster.brokerIds().forEach(cluster::crash);
+        cluster.brokerIds().forEach(cluster::start);
+        cluster.run(cluster.settings().sessionTimeout());
+        steps.await("the replicas do not come to rest", cluster.checks()::isAtRest);
+        steps.await(
+                partition + " has no tier",
+                () -> steps.leader(partition).tier().range().isPresent());
+    }
+
     /** While the store is down, also under a leader that has never read it, no replica keeps much more than the retention allows. */
     void retain(TopicPartition partition, TierPlan.Limit retention) {
         // With this record no replica's last batch is older than an election that may have lost records.
