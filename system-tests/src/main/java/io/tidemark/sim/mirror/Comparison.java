@@ -61,12 +61,17 @@ record Comparison(CopiedLog log, List<RecordMark> read, long stableOffset, Missi
         }
         read.stream()
                 .filter(isJudged)
-                .filter(record -> !there.contains(record))
+                .filter(record -> !there.contains(record) && !outlivesItsCommit(record))
                 .findFirst()
                 .ifPresent(record -> {
                     throw MirrorRule.M4.violation(
                             log.partition() + " shows " + record + ", whose commit was not copied");
                 });
+    }
+
+    /** A tier keeps the outcome of a transaction that is open at its end, even if the disks then lose the copied marker. */
+    private boolean outlivesItsCommit(RecordMark record) {
+        return log.leader().filter(leader -> leader.tier().isTiered()).isPresent() && missing.hasLostItsCommit(record);
     }
 
     private void checkPromoted() {
