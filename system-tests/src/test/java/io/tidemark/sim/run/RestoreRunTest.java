@@ -106,7 +106,11 @@ final class RestoreRunTest {
         assertThat(kept.counts().judged().excuses().keySet())
                 .as("seed %d", seed)
                 .containsExactlyElementsOf(
-                        sequence.name().startsWith("STALE_LEADER") ? List.of(Excuse.UNDETECTED_RESTORE) : List.of());
+                        switch (sequence) {
+                            case STALE_LEADER_WRITES, STALE_LEADER_IDLES -> List.of(Excuse.UNDETECTED_RESTORE);
+                            case AHEAD_OF_CLOCK -> List.of(Excuse.STOPPED_MIRROR);
+                            default -> List.<Excuse>of();
+                        });
     }
 
     private static RunResult run(String text, SafetyRules rules, Trace trace) {
