@@ -1,19 +1,16 @@
 package io.tidemark.sim.run;
 
+import static io.tidemark.sim.run.WrittenPlans.assertFound;
+import static io.tidemark.sim.run.WrittenPlans.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.SafetyRule;
-import io.tidemark.sim.Trace;
 import io.tidemark.sim.excuse.Excuse;
-import io.tidemark.sim.plan.PlanText;
-import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** An excuse covers what its cause can reach, so a planted fault is found in a run that has used one. */
 final class ExcusedRunTest {
-    private static final int SEEDS = 60;
     private static final Predicate<RunResult> AFTER_A_LOSS =
             result -> result.counts().excused() > 0;
 
@@ -96,24 +93,5 @@ final class ExcusedRunTest {
                 client 101 acks all idempotence on partition 0 rate 30
                 length 4000ms
                 """ + faults;
-    }
-
-    private static void assertFound(SafetyRule waived, String check, String plan, Predicate<RunResult> hasCause) {
-        long seed = LongStream.rangeClosed(1, SEEDS)
-                .filter(each -> {
-                    RunResult result = run(each, plan + "without " + waived);
-                    System.out.println(waived + ", seed " + each + ": " + result.violated());
-                    return result.violated().equals(Optional.of(check)) && hasCause.test(result);
-                })
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no " + check + " in " + SEEDS + " seeds"));
-
-        assertThat(run(seed, plan)).as("seed %d without the fault", seed).isInstanceOf(RunResult.Clean.class);
-    }
-
-    private static RunResult run(long seed, String plan) {
-        PlanText.Parsed parsed = PlanText.parse("seed " + seed + "\n" + plan);
-        assertThat(parsed).isInstanceOf(PlanText.Parsed.Plan.class);
-        return new SimRun(((PlanText.Parsed.Plan) parsed).plan(), Trace.OFF).run();
     }
 }
