@@ -5,6 +5,7 @@ import io.tidemark.core.log.cleaner.internal.CleanerDeletions;
 import io.tidemark.core.log.cleaner.internal.DeletionHold;
 import io.tidemark.core.log.cleaner.internal.HeldDeletions;
 import io.tidemark.core.log.cleaner.internal.KeyCensus;
+import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import java.io.IOException;
@@ -108,6 +109,16 @@ final class SegmentedDeletions implements CleanerDeletions {
     public void holdFrom(long delivered, long copied) {
         deliveredBelow = delivered;
         copiedBelow = copied;
+    }
+
+    @Override
+    public DeletedBound deletedBound() {
+        return state.deleted.bound();
+    }
+
+    @Override
+    public void deletedBound(DeletedBound bound) {
+        state.deleted.bound(bound);
     }
 
     @Override

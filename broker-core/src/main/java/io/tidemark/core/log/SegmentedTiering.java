@@ -1,7 +1,6 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
-import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.core.log.internal.LogTiering;
 import io.tidemark.core.log.internal.ProducerHistory;
 import io.tidemark.core.log.internal.RestartPoint;
@@ -36,16 +35,6 @@ final class SegmentedTiering implements LogTiering {
     @Override
     public void evictBelow(long bound) {
         head.evictBelow(bound);
-    }
-
-    @Override
-    public DeletedBound deletedBound() {
-        return state.deleted.bound();
-    }
-
-    @Override
-    public void deletedBound(DeletedBound bound) {
-        state.deleted.bound(bound);
     }
 
     @Override

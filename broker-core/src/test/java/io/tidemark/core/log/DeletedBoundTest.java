@@ -29,20 +29,20 @@ final class DeletedBoundTest {
     @Test
     void shouldBeStoredByACleanClose() {
         LogDirectories logs = load();
-        open(logs).tiering().deletedBound(BOUND);
+        open(logs).deletions().deletedBound(BOUND);
         logs.closeCleanly();
 
-        assertThat(open(load()).tiering().deletedBound()).isEqualTo(BOUND);
+        assertThat(open(load()).deletions().deletedBound()).isEqualTo(BOUND);
     }
 
     @Test
     void shouldBeStoredByARestartAtAnOffset() {
         Log log = open(load());
-        log.tiering().deletedBound(BOUND);
+        log.deletions().deletedBound(BOUND);
         log.truncateFullyAndStartAt(25);
         disk.processCrash();
 
-        assertThat(open(load()).tiering().deletedBound()).isEqualTo(BOUND);
+        assertThat(open(load()).deletions().deletedBound()).isEqualTo(BOUND);
     }
 
     private LogDirectories load() {

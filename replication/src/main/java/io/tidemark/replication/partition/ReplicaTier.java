@@ -304,7 +304,7 @@ public final class ReplicaTier {
                         || generation == deleted().generation()
                 ? log.startOffset()
                 : 0;
-        log.tiering().deletedBound(deleted().entering(generation, inherited));
+        log.deletions().deletedBound(deleted().entering(generation, inherited));
         onRecorded(state.tier());
         term = generation == 0 ? null : new TierTerm(++terms, generation, state.leaderEpoch(), isLeader);
     }
@@ -382,17 +382,17 @@ public final class ReplicaTier {
                 && offset > known.tierEnd()
                 && offset >= log.startOffset()
                 && rules.keeps(SafetyRule.REPLICA_STORES_DELETION)) {
-            log.tiering().deletedBound(deleted().atLeast(offset));
+            log.deletions().deletedBound(deleted().atLeast(offset));
         }
     }
 
     /** Other records may take the offsets from the log's start on. */
     void afterTruncation() {
-        log.tiering().deletedBound(deleted().atMost(log.startOffset()));
+        log.deletions().deletedBound(deleted().atMost(log.startOffset()));
     }
 
     private DeletedBound deleted() {
-        return log.tiering().deletedBound();
+        return log.deletions().deletedBound();
     }
 
     /** The records below the offset are to be deleted once a manifest of this term, or ZooKeeper, has it. */

@@ -101,7 +101,7 @@ final class Recorder {
     private void closeGap(Manifest tier) {
         long localStart = partition.log().startOffset();
         if (localStart > Math.max(tier.endOffset(), partition.tier().logStartOffset())
-                && localStart <= partition.log().tiering().deletedBound().offset()
+                && localStart <= partition.log().deletions().deletedBound().offset()
                 && tier.extents().stream().allMatch(each -> each.name().writer().generation() == term.generation())) {
             LOG.info(
                     "{} starts at offset {}: its tier ends at {}, and this replica has deleted the records in between",

@@ -23,12 +23,6 @@ public interface LogTiering {
      */
     void evictBelow(long bound);
 
-    /** As it was last set, or as the log was loaded with it. */
-    DeletedBound deletedBound();
-
-    /** A volatile write. The log makes the bound durable before any start offset that it takes from now on. */
-    void deletedBound(DeletedBound bound);
-
     /** Whether to evict without regard to the local retention, because the disk is nearly full. A volatile write. */
     void evictAtOnce(boolean isUrgent);
 

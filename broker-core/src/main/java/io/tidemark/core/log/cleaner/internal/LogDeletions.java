@@ -1,9 +1,13 @@
 package io.tidemark.core.log.cleaner.internal;
 
+import io.tidemark.core.log.internal.DeletedBound;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What a replica needs of its log so that no deleted key returns (I27). Thread-safe. The defaults are those of a log that is never compacted. */
+/**
+ * What a log remembers of its deletions, so that no deleted key returns (I27) and a tier takes no deletion for a loss. Thread-safe. The
+ * defaults are those of a log that is neither compacted nor tiered.
+ */
 public interface LogDeletions {
     LogDeletions NONE = new LogDeletions() {};
 
@@ -23,6 +27,14 @@ public interface LogDeletions {
 
     /** Makes {@link #forgottenBelow()} durable, unless it is, or the log is closed. Waits for the disk, and fails as the log does. */
     default void record() {}
+
+    /** As it was last set, or as the log was loaded with it. */
+    default DeletedBound deletedBound() {
+        return DeletedBound.UNKNOWN;
+    }
+
+    /** A volatile write. The log makes the bound durable before any start offset that it takes from now on. */
+    default void deletedBound(DeletedBound bound) {}
 
     /** From now on tombstones wait for other replicas, and they and markers wait at most this long. */
     default void awaitReplicas(Duration maxWait) {}
