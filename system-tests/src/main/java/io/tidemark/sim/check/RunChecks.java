@@ -405,7 +405,7 @@ public final class RunChecks {
                     .mapToInt(BatchMark::epoch)
                     .max()
                     .orElse(-1);
-            each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), wiped::contains);
+            each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), id -> wiped.contains(id));
             isUndetected &= isAdoption;
         } else if (states.isUnclean(step)) {
             ReplicaMirror winner = mirrors.of(step.partition(), step.after().leader());

@@ -109,11 +109,10 @@ final class ReadChecks {
                 .map(TxnMark::marker)
                 .filter(TxnMarker::commit)
                 .isPresent();
-        return commits != isShown
-                        && end.filter(marker -> excusesRivals(batch.baseOffset(), marker.lastOffset()))
-                                .isPresent()
-                ? isShown
-                : commits;
+        boolean isExcused = commits != isShown
+                && end.filter(marker -> excusesRivals(batch.baseOffset(), marker.lastOffset()))
+                        .isPresent();
+        return isExcused ? isShown : commits;
     }
 
     private boolean excusesRivals(long first, long last) {

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /** The verdict of {@code cluster health} in words: its problems by kind, each with what to do. */
 record Verdict(Status status, String summary, List<Group> groups) {
+    private static final Advice DISK_LOW = new Advice(
+            "Disk almost full", "Shorten retention, add space or move replicas:", "tidemark broker log-dirs");
     private static final Advice DISAGREEMENT = new Advice(
             "Brokers disagree", "This is normal just after a change. If it lasts, see the broker's log.", "");
 
@@ -128,11 +130,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
                         "Replica out of sync",
                         "It rejoins by itself once its broker runs and has caught up. Postpone maintenance until then:",
                         "tidemark partition list --under-replicated");
-            case DISK_LOW ->
-                new Advice(
-                        "Disk almost full",
-                        "Shorten retention, add space or move replicas:",
-                        "tidemark broker log-dirs");
+            case DISK_LOW -> DISK_LOW;
             case OVER_CAPACITY -> new Advice("Too many replicas", "Add a broker, or rebalance under Moves.", "");
             case DISAGREEMENT -> DISAGREEMENT;
             case COORDINATOR_UNAVAILABLE -> new Advice("Coordinator unavailable", "See the broker's log.", "");
