@@ -181,7 +181,8 @@ final class LogTruncator {
                 // Once the recorded start is lower, only the epoch file says that no first segment was lost.
                 parts.epochWriter.write(view.epochs());
             }
-            if (offset >= view.end().offset()) {
+            boolean restartsAhead = offset >= view.end().offset();
+            if (restartsAhead) {
                 state.deleted.recordBefore(offset);
             }
             parts.recoveryPoints.lowerTo(state.partition, offset);
