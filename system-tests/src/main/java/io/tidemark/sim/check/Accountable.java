@@ -472,17 +472,6 @@ final class Accountable {
         return ids;
     }
 
-    /** Offsets of the records that disasters have excused. */
-    SortedSet<Long> excused() {
-        SortedSet<Long> offsets = new TreeSet<>();
-        for (Entry entry : inOrder) {
-            if (entry.excused) {
-                entry.batch.records().forEach(record -> offsets.add(record.offset()));
-            }
-        }
-        return offsets;
-    }
-
     /** Whether disasters have excused the record with that value, or a truncation has given it up. */
     boolean isExcused(long offset, String value) {
         return inOrder.stream()

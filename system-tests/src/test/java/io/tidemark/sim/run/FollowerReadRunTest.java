@@ -35,18 +35,19 @@ final class FollowerReadRunTest {
     // F1, F2. Fails if: the named check is removed
     @ParameterizedTest
     @CsvSource({
-        "FOLLOWER_SERVES_COMMITTED, FollowerServesCommitted",
-        "FOLLOWER_SERVES_STABLE, CommittedReads",
-        "ONLY_LEADER_REJECTS_OFFSET, PositionKept"
+        "FOLLOWER_SERVES_COMMITTED, FollowerServesCommitted, 1",
+        "FOLLOWER_SERVES_STABLE, CommittedReads, 1",
+        "ONLY_LEADER_REJECTS_OFFSET, PositionKept, 30"
     })
-    void shouldFindAPlantedFault(SafetyRule waived, String check) {
+    void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {
         Mix planted = TRANSACTIONS.with(SafetyRules.without(waived));
 
-        long seed = LongStream.rangeClosed(1, 200)
+        long seed = LongStream.range(recorded, recorded + 200)
                 .filter(each -> run(each, planted).violated().equals(Optional.of(check)))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + check + " in 200 seeds"));
 
+        System.out.println(waived + " is found by seed " + seed);
         assertThat(run(seed, TRANSACTIONS).violated())
                 .as("seed %d without the fault", seed)
                 .isEmpty();
