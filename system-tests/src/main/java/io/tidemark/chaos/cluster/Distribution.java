@@ -33,7 +33,10 @@ public record Distribution(Path home) {
     List<String> versionOptions() {
         Path file = home.resolve("VERSION");
         try {
-            return Files.exists(file) ? List.of("-Dtidemark.build.version=" + Files.readString(file).strip()) : List.of();
+            return Files.exists(file)
+                    ? List.of(
+                            "-Dtidemark.build.version=" + Files.readString(file).strip())
+                    : List.of();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file, e);
         }

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.SafetyRule;
 import io.tidemark.sim.Trace;
-import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.PlanText;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 
 /** Runs a plan that a test has written, without its line for the seed. */
 final class WrittenPlans {
