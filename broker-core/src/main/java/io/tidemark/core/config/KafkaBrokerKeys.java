@@ -211,7 +211,7 @@ final class KafkaBrokerKeys {
     static Optional<Rule> rule(String key) {
         return Optional.ofNullable(RULES.get(key))
                 .or(() -> RULES.keySet().stream()
-                        .filter(name -> name.endsWith("*") && key.startsWith(name.substring(0, name.length() - 1)))
+                        .filter(name -> name.endsWith("*") && key.regionMatches(0, name, 0, name.length() - 1))
                         .findFirst()
                         .map(RULES::get));
     }

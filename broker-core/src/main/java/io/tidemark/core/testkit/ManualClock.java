@@ -9,8 +9,8 @@ import java.util.OptionalLong;
  * clock back while timeouts go on (KAFKA-4051). Thread-safe.
  */
 public final class ManualClock implements Clock {
-    private long wallMs;
-    private long monotonicNs;
+    private volatile long wallMs;
+    private volatile long monotonicNs;
     private boolean isChecked = true;
 
     /** A clock at 2024-01-01T00:00Z whose monotonic hand shows 0. */
@@ -24,7 +24,7 @@ public final class ManualClock implements Clock {
     }
 
     @Override
-    public synchronized long wallMs() {
+    public long wallMs() {
         return wallMs;
     }
 
@@ -39,7 +39,7 @@ public final class ManualClock implements Clock {
     }
 
     @Override
-    public synchronized long monotonicNs() {
+    public long monotonicNs() {
         return monotonicNs;
     }
 
@@ -54,7 +54,7 @@ public final class ManualClock implements Clock {
      */
     public synchronized void advanceMonotonicTo(long targetNs) {
         if (targetNs > monotonicNs) {
-            wallMs += Math.floorDiv(targetNs, 1_000_000L) - Math.floorDiv(monotonicNs, 1_000_000L);
+            wallMs = wallMs + Math.floorDiv(targetNs, 1_000_000L) - Math.floorDiv(monotonicNs, 1_000_000L);
             monotonicNs = targetNs;
         }
     }

@@ -141,7 +141,8 @@ final class TieredLog {
             return;
         }
         if (stored.binding(recorded.tier().generation()) == null) {
-            stored.ends().forEach((generation, end) -> oracle.release(isPurged(generation) ? end : 0));
+            stored.ends()
+                    .forEach((generation, end) -> oracle.release(end > oracle.givenUp() && isPurged(generation) ? end : 0));
         }
         onRecorded(recorded.tier());
         highestRecordedStart = Math.max(highestRecordedStart, recorded.tier().startOffset());
