@@ -133,9 +133,9 @@ public final class ClusterLevers {
 
     /** Asks for such an election once. */
     public void electUnclean() {
-        cluster.checks().allowUnclean(SimCluster.PARTITION.topic());
         SortedSet<TopicPartition> all = new TreeSet<>(cluster.checks().partitions());
         all.removeIf(partition -> !partition.topic().equals(SimCluster.PARTITION.topic()));
+        all.forEach(cluster.checks()::uncleanRequested);
         cluster.ask(token ->
                 new ClusterEvent.ElectionRequested(token, ElectionType.UNCLEAN, all, ClusterEvent.Effect.APPLIED));
     }

@@ -106,6 +106,11 @@ public final class RunChecks {
         states.allowUnclean(topic);
     }
 
+    /** An operator asks for an unclean election, which also ends the wait for all brokers after a restore. */
+    public void uncleanRequested(TopicPartition partition) {
+        states.uncleanRequested(partition);
+    }
+
     /** Tombstones are removed within the run, and with them all that shows why a replica lacks the deleted records. */
     public void expectForgetting() {
         forgetsDeletions = true;
@@ -407,11 +412,12 @@ public final class RunChecks {
                     .orElse(-1);
             each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), id -> wiped.contains(id));
             isUndetected &= isAdoption;
-        } else if (states.isUnclean(step)) {
+        } else if (!states.isUnclean(step)) {
+            each.recorded(step.after());
+        }
+        if (states.isUnclean(step)) {
             ReplicaMirror winner = mirrors.of(step.partition(), step.after().leader());
             each.electedUncleanly(step.after(), batch -> winner != null && !lacks(winner, batch));
-        } else {
-            each.recorded(step.after());
         }
     }
 

@@ -33,6 +33,10 @@ final class StateWatch implements ZkTree.Changes {
     private final SortedSet<TopicPartition> afterUnclean = new TreeSet<>();
     private final SortedSet<TopicPartition> afterRecovery = new TreeSet<>();
     private final SortedSet<String> mayBeUnclean = new TreeSet<>();
+    /** The partitions that have had no leader since an operator asked for an unclean election. */
+    private final SortedSet<TopicPartition> forced = new TreeSet<>();
+
+    private final SortedSet<Long> momentsOfForcedRestores = new TreeSet<>();
     private List<StateStep> steps = new ArrayList<>();
     private int controllerEpoch = -1;
     private boolean livesChanged;
@@ -104,9 +108,9 @@ final class StateWatch implements ZkTree.Changes {
         return !afterRecovery.contains(partition) && !hadUnclean(partition);
     }
 
-    /** A topic that allows unclean elections does not wait for the longest log in a recovery either. */
+    /** A topic that allows unclean elections does not wait for the longest log in a recovery either. After a restore it takes an operator. */
     boolean isUnclean(StateStep step) {
-        return step.kind() == Kind.UNCLEAN || (step.kind() == Kind.RECOVERY && allowsUnclean(step.partition()));
+        return step.kind() == Kind.UNCLEAN || (step.kind() == Kind.RECOVERY && allowsUnclean(step.partition())) || momentsOfForcedRestores.contains(step.moment());
     }
 
     /** Whether somebody was elected who may lack committed records though others have them. */
@@ -116,6 +120,14 @@ final class StateWatch implements ZkTree.Changes {
 
     void allowUnclean(String topic) {
         mayBeUnclean.add(topic);
+    }
+
+    void uncleanRequested(TopicPartition partition) {
+        allowUnclean(partition.topic());
+        PartitionState state = recorded.get(partition);
+        if (state != null && !state.hasLeader()) {
+            forced.add(partition);
+        }
     }
 
     /** Whether the partition's topic allows unclean elections. */
@@ -163,6 +175,9 @@ final class StateWatch implements ZkTree.Changes {
         epochBegan
                 .computeIfAbsent(partition, unseen -> new TreeMap<>())
                 .putIfAbsent(after.leaderEpoch(), step.moment());
+        if (after.hasLeader() && forced.remove(partition) && step.kind() == Kind.RESTORED) {
+            momentsOfForcedRestores.add(step.moment());
+        }
         if (isUnclean(step)) {
             afterUnclean.add(partition);
         } else if (step.kind() == Kind.RECOVERY || step.kind() == Kind.RESTORED) {
