@@ -271,6 +271,26 @@ final class LostObjectsTest {
         assertThat(one.log().startOffset()).isEqualTo(30);
     }
 
+    // Fails if: a leader that has lost records restarts at the tier end while only the bucket shows that there are parts
+    @Test
+    void shouldRestartAtTheTierEndOnlyOnceThePartsAreRecorded() {
+        rig.controller = Controller.UNREACHABLE;
+        evicted(30);
+        one.tiers.close();
+        two.become(state(2, 1, 1, 2));
+        rig.settle();
+
+        assertThat(two.status().state()).isEqualTo(State.WAITING);
+        assertThat(two.log().startOffset()).isZero();
+
+        rig.controller = Controller.RECORDS;
+        rig.settle();
+        two.produce(1);
+
+        assertThat(two.log().startOffset()).isEqualTo(30);
+        assertThat(two.consume(0)).isEqualTo(values(0, 31));
+    }
+
     private void evicted(int count) {
         one.produce(count);
         rig.settle();

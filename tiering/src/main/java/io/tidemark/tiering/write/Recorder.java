@@ -27,6 +27,7 @@ final class Recorder {
     private final Partition partition;
     private final TierTerm term;
     private TierState applied = TierState.NONE;
+    private boolean hasFoundParts;
     private long overdueStart;
     private long confirmedStart;
     private long settledNs;
@@ -43,9 +44,16 @@ final class Recorder {
         return applied.startOffset();
     }
 
-    /** Whether every later leader will know that there were parts. */
-    boolean hasRecordedParts() {
-        return applied.hasHadParts();
+    /** Whether every later leader will know that there were parts, or the controller is too old to record it. */
+    boolean mayRelyOnParts(long nowNs) {
+        return applied.hasHadParts()
+                || writers.hasOldController(nowNs)
+                || !writers.environment.rules().keeps(SafetyRule.PARTS_ARE_RECORDED_FIRST);
+    }
+
+    /** The tier has parts, though the replica has not opened it yet. */
+    void onPartsFound() {
+        hasFoundParts = true;
     }
 
     /**
@@ -82,7 +90,7 @@ final class Recorder {
 
     /** Empty if the partition's state has all. */
     Optional<TierReport> report() {
-        boolean hasHadParts = partition.tier().hasHadParts()
+        boolean hasHadParts = hasFoundParts || partition.tier().hasHadParts()
                 || partition.tier().range().filter(range -> range.hasRecords()).isPresent();
         return overdueStart > 0 || (hasHadParts && !applied.hasHadParts())
                 ? Optional.of(new TierReport(

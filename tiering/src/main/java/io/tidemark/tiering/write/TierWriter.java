@@ -66,6 +66,9 @@ public final class TierWriter implements ManifestSource {
     /** Null until the tier is open. */
     private volatile @Nullable Commit confirmed;
 
+    /** The first commit, while the log waits for the controller to record that there are parts. */
+    private @Nullable Commit awaitingRecord;
+
     private volatile boolean isWanted;
     private volatile TierStatus status;
 
@@ -171,7 +174,11 @@ public final class TierWriter implements ManifestSource {
         if (!isWaiting()) {
             retention.tick(null, 0, nowNs);
         }
-        if (retry.isDue(nowNs)) {
+        Commit first = awaitingRecord;
+        if (first != null && recorder.mayRelyOnParts(nowNs)) {
+            awaitingRecord = null;
+            attempt(continueLog(first));
+        } else if (first == null && retry.isDue(nowNs)) {
             // A leader that may have lost records must not give new ones the offsets of deleted ones.
             long leastStart = isWaiting() && keeps(SafetyRule.LOSS_KEEPS_RECORDED_START) ? recorder.startOffset() : 0;
             attempt(writers.commits
@@ -207,9 +214,7 @@ public final class TierWriter implements ManifestSource {
 
     private void updateTrust(long nowNs) {
         boolean isUnreadable = confirmed == null && failure != null && failure.state() == State.STUCK;
-        boolean isRecorded = recorder.hasRecordedParts()
-                || writers.hasOldController(nowNs)
-                || !keeps(SafetyRule.PARTS_ARE_RECORDED_FIRST);
+        boolean isRecorded = recorder.mayRelyOnParts(nowNs);
         TierTrust next = isRecorded && !doubts.exist() ? TierTrust.FULL : TierTrust.DOUBTED;
         if (isUnreadable || !doubts.losses().isEmpty()) {
             next = TierTrust.LOST;
@@ -373,6 +378,12 @@ public final class TierWriter implements ManifestSource {
     }
 
     private CompletableFuture<Void> continueLog(Commit first) {
+        if (isWaiting() && rangeOf(first.manifest()).hasRecords() && !recorder.mayRelyOnParts(nowNs())) {
+            // A restart at the tier end leaves records to the bucket alone, as an eviction does.
+            recorder.onPartsFound();
+            awaitingRecord = first;
+            return CompletableFuture.completedFuture(null);
+        }
         Log log = partition.log();
         return writers.write(
                         log,
