@@ -9,6 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +21,15 @@ import org.apache.kafka.clients.admin.MemberToRemove;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -201,11 +205,54 @@ final class KafkaGroupsIT {
         awaitRecords(restarted, at(1, shares.get("static-1")));
         assertThat(second.revocations()).isEqualTo(revocations);
         restarted.stop().close();
-        admin.removeMembersFromConsumerGroup(
-                        group, new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("static-1"))))
-                .all()
-                .get();
+        remove(group, "static-1");
         awaitStable(group, "static-2");
+    }
+
+    /** The listener fetches the offsets itself, because poll's own fetch would race with the member's new join. */
+    @Test
+    void shouldNotFailThePollOfAMemberThatIsRemovedBeforeItFetchesItsOffsets() throws Exception {
+        // given
+        assumeFalse(PEER, "Kafka refuses the fetch");
+        String group = create("removed");
+        produce(group);
+        produce(group);
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        ALL.forEach(partition -> offsets.put(new TopicPartition(group, partition), new OffsetAndMetadata(1)));
+        eventually(() -> admin.alterConsumerGroupOffsets(group, offsets).all().get());
+        Map<String, Object> settings = new HashMap<>(PROTOCOLS.get("uniform"));
+        settings.putAll(Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", group));
+        settings.putAll(Map.of("group.instance.id", "static", "enable.auto.commit", false));
+        Map<TopicPartition, OffsetAndMetadata> fetched = new HashMap<>();
+        List<String> events = new ArrayList<>();
+
+        // when
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(group), new ConsumerRebalanceListener() {
+                @Override
+                public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                    if (fetched.isEmpty() && !partitions.isEmpty()) {
+                        eventually(() -> remove(group, "static"));
+                        fetched.putAll(consumer.committed(offsets.keySet()));
+                    }
+                }
+
+                @Override
+                public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+                    events.clear();
+                    events.add("lost");
+                }
+            });
+            await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(read -> events.add(read.partition() + "@" + read.offset()));
+                return events.size() > ALL.size();
+            });
+
+            // then
+            assertThat(fetched).isEqualTo(offsets);
+            assertThat(events).containsExactlyInAnyOrder("lost", "0@1", "1@1", "2@1", "3@1");
+        }
     }
 
     @Test
@@ -399,6 +446,13 @@ final class KafkaGroupsIT {
 
     private static ConsumerGroupDescription describe(String group) throws Exception {
         return admin.describeConsumerGroups(List.of(group)).all().get().get(group);
+    }
+
+    private static void remove(String group, String instanceId) throws Exception {
+        admin.removeMembersFromConsumerGroup(
+                        group, new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove(instanceId))))
+                .all()
+                .get();
     }
 
     private static String create(String topic) throws Exception {

@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -80,6 +79,10 @@ final class OffsetFetches {
         return new GroupResult(group.groupId(), topics, error);
     }
 
+    /**
+     * Leaves out the member's id and epoch, so that a member whose session has just ended is not refused: Java's consumer would throw that
+     * from poll. A refusal guards nothing, since anyone may fetch without an id. Heartbeats and commits fence the member.
+     */
     private GroupEvent.FetchOffsets fetchOffsets(Group group, RequestedTopics requested, boolean requireStable) {
         SortedSet<TopicPartition> partitions = new TreeSet<>();
         named(group, requested)
@@ -88,8 +91,8 @@ final class OffsetFetches {
         return new GroupEvent.FetchOffsets(
                 groups.newToken(),
                 group.groupId(),
-                new Identity(Objects.requireNonNullElse(group.memberId(), ""), null),
-                group.memberEpoch(),
+                Identity.NONE,
+                -1,
                 group.topics() == null ? null : partitions,
                 requireStable);
     }
