@@ -38,6 +38,7 @@ public final class TxnProducer implements Runnable {
     private static final long VALUES_PER_ID = 1_000_000_000;
     private static final int MAX_BURST = 4;
     private static final int FETCH_ONE_IN = 5;
+    private static final int FIRST_FENCE_EVERY = 10;
 
     /** A transaction pauses for up to the time of so many records of the ordinary workload. */
     private static final int MAX_PAUSE_RECORDS = 150;
@@ -53,6 +54,8 @@ public final class TxnProducer implements Runnable {
     private @Nullable Producer<String, ByteBuffer> current;
     private Consumer<ByteBuffer, ByteBuffer> group;
     private long nextValue;
+    private int drawn;
+    private boolean wasFenced;
 
     private enum Ending {
         COMMIT,
@@ -113,6 +116,11 @@ public final class TxnProducer implements Runnable {
     }
 
     private Ending drawEnding() {
+        // A run needs a fenced producer. With few transactions, chance alone may give none, or only one that a fault
+        // spoils.
+        if (++drawn % FIRST_FENCE_EVERY == 0 && !wasFenced) {
+            return Ending.FENCE;
+        }
         int perMille = random.nextInt(1_000);
         if (perMille == 0) {
             return Ending.STALL;
@@ -227,7 +235,11 @@ public final class TxnProducer implements Runnable {
                 recording.transactional(client.name(), TxnType.ERROR, "committed after its successor had started");
             }
         } catch (KafkaException e) {
-            recording.transactional(client.name(), TxnType.FENCED, TxnWorkload.describe(e));
+            // A timeout does not show that a broker refused the zombie.
+            if (!(e instanceof TimeoutException || e.getCause() instanceof TimeoutException)) {
+                wasFenced = true;
+                recording.transactional(client.name(), TxnType.FENCED, TxnWorkload.describe(e));
+            }
         } finally {
             replaceBy(successor);
         }
