@@ -351,7 +351,13 @@ public final class ReplicaMirror {
             return true;
         }
         // What supersedes it may be what cannot be read.
-        return damagedFrom < logEnd() || latestByKey.getOrDefault(key, NONE) > record.offset();
+        if (damagedFrom < logEnd()) {
+            return true;
+        }
+        long latest = latestByKey.getOrDefault(key, NONE);
+        BatchMark successor = latest > record.offset() ? at(latest) : null;
+        // One of an earlier epoch is of another history, in which the record never was.
+        return successor != null && successor.epoch() >= committed.epoch();
     }
 
     private void readAnew(ReplicaSource now) {
