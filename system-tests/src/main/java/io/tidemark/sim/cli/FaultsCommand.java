@@ -1,21 +1,18 @@
 package io.tidemark.sim.cli;
 
-import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.SystemClock;
 import io.tidemark.sim.Trace;
-import io.tidemark.sim.plan.FaultMix;
-import io.tidemark.sim.plan.Mix;
-import io.tidemark.sim.run.RunReport;
-import io.tidemark.sim.run.SeedPool;
+import io.tidemark.sim.cli.FaultSearch.Outcome;
 import io.tidemark.sim.run.SeedResult;
-import io.tidemark.sim.run.Seeds;
 import io.tidemark.sim.run.SimRun;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -29,13 +26,12 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "faults",
         description = {
-            "Check that each planted fault is found by three seeds of its mix.",
+            "Check that each planted fault is found by three seeds, and by a check of its subject.",
             "",
             "Exits with 2 if a fault is not found within the run and time limits,",
             "and with 1 if one of those seeds is violated without the fault too."
         })
 final class FaultsCommand implements Callable<Integer> {
-    private static final int SEEDS_NEEDED = 3;
     private static final double MS_PER_S = 1_000;
 
     /** How the table is written. */
@@ -50,14 +46,15 @@ final class FaultsCommand implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "NAME",
-            description = "check only this planted fault, or those whose rule begins so, such as T; default: all")
-    private String only = "";
+            split = ",",
+            description = "check only these planted faults, or those whose rule begins so, such as T; default: all")
+    private List<String> only = List.of();
 
     @Option(names = "--first-seed", paramLabel = "N", description = "first seed; default: 1")
     private long firstSeed = 1;
 
-    @Option(names = "--runs", paramLabel = "N", description = "maximum runs per fault; default: 10000")
-    private int runs = 10_000;
+    @Option(names = "--runs", paramLabel = "N", description = "maximum runs per fault; default: 500")
+    private int runs = 500;
 
     @Option(
             names = "--budget",
@@ -66,7 +63,7 @@ final class FaultsCommand implements Callable<Integer> {
             description = "maximum time per fault, such as 30s or 5m; default: 5m")
     private Duration budget = Duration.ofMinutes(5);
 
-    @Option(names = "--threads", paramLabel = "N", description = "threads that run seeds; default: 2")
+    @Option(names = "--threads", paramLabel = "N", description = "faults that are searched at once; default: 2")
     private int threads = 2;
 
     @Option(
@@ -75,79 +72,55 @@ final class FaultsCommand implements Callable<Integer> {
             description = "text or markdown; default: text")
     private Format format = Format.text;
 
-    /**
-     * What became of one planted fault.
-     *
-     * @param seeds that showed it
-     * @param invariants that caught it
-     */
-    private record Row(PlantedFault fault, List<Long> seeds, long runs, List<String> invariants, double seconds) {
-        boolean isFound() {
-            return seeds.size() >= SEEDS_NEEDED;
-        }
-    }
-
     @Override
     public Integer call() {
         if (threads < 1 || runs < 1) {
             throw new ParameterException(spec.commandLine(), "--threads and --runs must be at least 1");
         }
-        List<PlantedFault> asked = PlantedFault.all().stream()
-                .filter(fault ->
-                        fault.name().equalsIgnoreCase(only) || fault.rule().startsWith(only))
-                .toList();
-        if (asked.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "unknown planted fault \"" + only + "\": "
-                            + PlantedFault.all().stream()
-                                    .map(PlantedFault::name)
-                                    .collect(Collectors.joining(", ")));
-        }
+        List<PlantedFault> asked = asked();
         PrintWriter out = spec.commandLine().getOut();
         header(out);
-        boolean allFound = true;
-        boolean allClean = true;
-        for (PlantedFault fault : asked) {
-            Row row = search(fault);
-            allFound &= row.isFound();
-            print(row, out);
-            for (long seed : row.seeds()) {
-                allClean &= isCleanWithout(fault, seed, out);
-            }
-        }
-        if (!allClean) {
+        List<Outcome> outcomes = search(asked, out);
+        printTotal(outcomes, out);
+        if (outcomes.stream().anyMatch(outcome -> !outcome.real().isEmpty())) {
             return SimMain.VIOLATED;
         }
-        return allFound ? SimMain.CLEAN : SimMain.SHOWED_TOO_LITTLE;
+        return outcomes.stream().allMatch(Outcome::isFound) ? SimMain.CLEAN : SimMain.SHOWED_TOO_LITTLE;
     }
 
-    /** A seed that is violated anyway says nothing about the planted fault, and has found a real one. */
-    private static boolean isCleanWithout(PlantedFault fault, long seed, PrintWriter out) {
-        Mix control = fault.mix().with(SafetyRules.ALL).with(Mix.ORDINARY.truncation());
-        Optional<String> violated =
-                new SimRun(FaultMix.draw(seed, control), Trace.OFF).run().violated();
-        violated.ifPresent(name -> out.println(
-                "VIOLATED " + name + " without a planted fault: replay " + seed + " " + MixOptions.words(control)));
-        return violated.isEmpty();
+    private List<PlantedFault> asked() {
+        List<PlantedFault> all = PlantedFault.all();
+        for (String name : only) {
+            if (all.stream().noneMatch(fault -> selects(name, fault))) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "unknown planted fault \"" + name + "\": "
+                                + all.stream().map(PlantedFault::name).collect(Collectors.joining(", ")));
+            }
+        }
+        return all.stream()
+                .filter(fault -> only.isEmpty() || only.stream().anyMatch(name -> selects(name, fault)))
+                .toList();
     }
 
-    private Row search(PlantedFault fault) {
-        SeedPool pool = new SeedPool(new SystemClock(), new SeedPool.Limits(threads, SEEDS_NEEDED, budget));
-        RunReport report = pool.run(
-                Seeds.from(firstSeed, runs),
-                seed -> new SimRun(FaultMix.draw(seed, fault.mix()), Trace.OFF).run(),
-                told -> {});
-        List<SeedResult> found = report.violations();
-        return new Row(
-                fault,
-                found.stream().map(SeedResult::seed).toList(),
-                report.runs(),
-                found.stream()
-                        .flatMap(result -> result.result().violated().stream())
-                        .distinct()
-                        .toList(),
-                report.elapsed().toMillis() / MS_PER_S);
+    private static boolean selects(String name, PlantedFault fault) {
+        return fault.name().equalsIgnoreCase(name) || fault.rule().startsWith(name);
+    }
+
+    /** Each fault is searched on one thread, so that no run is begun beyond its third seed. */
+    private List<Outcome> search(List<PlantedFault> faults, PrintWriter out) {
+        FaultSearch search =
+                new FaultSearch(plan -> new SimRun(plan, Trace.OFF).run(), new SystemClock(), firstSeed, runs, budget);
+        ExecutorService workers = Executors.newFixedThreadPool(threads);
+        try {
+            List<CompletableFuture<Outcome>> underWay = faults.stream()
+                    .map(fault -> CompletableFuture.supplyAsync(() -> search.find(fault), workers))
+                    .toList();
+            underWay.forEach(outcome -> print(outcome.join(), out));
+            return underWay.stream().map(CompletableFuture::join).toList();
+        } finally {
+            workers.shutdownNow();
+        }
     }
 
     private void header(PrintWriter out) {
@@ -157,10 +130,10 @@ final class FaultsCommand implements Callable<Integer> {
         }
     }
 
-    private void print(Row row, PrintWriter out) {
-        String seeds = row.seeds().stream().map(String::valueOf).collect(Collectors.joining(", "));
-        String shown = seeds.isEmpty() ? "none" : seeds;
-        String invariants = String.join(", ", row.invariants());
+    private void print(Outcome row, PrintWriter out) {
+        String shown = row.shown().isEmpty() ? "none" : seeds(row.shown());
+        String invariants = (row.shown().isEmpty() ? "nothing" : checks(row.shown()))
+                + (row.ignored().isEmpty() ? "" : "; not counted: " + checks(row.ignored()) + " by " + seeds(row.ignored()));
         PlantedFault fault = row.fault();
         if (format == Format.markdown) {
             out.println(String.format(
@@ -168,22 +141,54 @@ final class FaultsCommand implements Callable<Integer> {
                     "| %s | %s | `%s` | %s | %d | %s |",
                     fault.text(),
                     fault.rule(),
-                    fault.waived(),
+                    fault.plans().words(),
                     shown,
                     row.runs(),
                     invariants));
         } else {
             out.println(String.format(
                     Locale.ROOT,
-                    "%-28s %-5s seeds: %s; %d runs, %.1f s; caught by: %s",
+                    "%-34s %-6s seeds: %s; %d runs, %.1f s; caught by: %s; replay with: %s",
                     fault.name(),
                     row.isFound() ? "found" : "MISSED",
                     shown,
                     row.runs(),
-                    row.seconds(),
-                    invariants.isEmpty() ? "nothing" : invariants));
+                    row.elapsed().toMillis() / MS_PER_S,
+                    invariants,
+                    fault.plans().words()));
         }
+        row.real()
+                .forEach(real -> out.println("VIOLATED " + checks(List.of(real)) + " without a planted fault: replay "
+                        + real.seed() + " " + fault.habitat().plans().words()));
         out.flush();
+    }
+
+    private static void printTotal(List<Outcome> outcomes, PrintWriter out) {
+        List<String> missed = outcomes.stream()
+                .filter(outcome -> !outcome.isFound())
+                .map(outcome -> outcome.fault().name())
+                .toList();
+        out.println();
+        out.println(String.format(
+                Locale.ROOT,
+                "%d of %d planted faults found in %d runs; %d violated without a fault%s",
+                outcomes.size() - missed.size(),
+                outcomes.size(),
+                outcomes.stream().mapToLong(Outcome::allRuns).sum(),
+                outcomes.stream().mapToLong(outcome -> outcome.real().size()).sum(),
+                missed.isEmpty() ? "" : "; missed: " + String.join(",", missed)));
+        out.flush();
+    }
+
+    private static String seeds(List<SeedResult> results) {
+        return results.stream().map(result -> String.valueOf(result.seed())).collect(Collectors.joining(", "));
+    }
+
+    private static String checks(List<SeedResult> results) {
+        return results.stream()
+                .flatMap(result -> result.result().violated().stream())
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     /** Reads {@code 30s}, {@code 5m}, {@code 1h}. */

@@ -5,12 +5,15 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.plan.FaultFamily;
 import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.RareSequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -76,8 +79,23 @@ final class MixOptions {
                     "in one run in N the topic is a mirror, unless every run has groups or transactions; 0 for none; default: 8")
     private int mirroredOneIn = Mix.ORDINARY.mirroredOneIn();
 
-    /** The mix that was asked for. */
-    Mix mix() {
+    @Option(
+            names = "--sequence",
+            paramLabel = "NAME",
+            description = "play these faults instead of drawn ones: ${COMPLETION-CANDIDATES}")
+    private @Nullable RareSequence sequence;
+
+    /** Those that were asked for. */
+    Plans plans() {
+        Mix mix = mix();
+        if (sequence != null && !mix.equals(Mix.ORDINARY.with(mix.rules()))) {
+            throw new ParameterException(
+                    command.commandLine(), "--sequence fixes the plan: only --without can change it");
+        }
+        return new Plans(mix, Optional.ofNullable(sequence));
+    }
+
+    private Mix mix() {
         if (steps < 0) {
             throw new ParameterException(command.commandLine(), "--steps must not be negative");
         }
@@ -106,12 +124,12 @@ final class MixOptions {
 
     /** True if nobody asked for anything else than the ordinary mix. */
     boolean isOrdinary() {
-        return mix().equals(Mix.ORDINARY);
+        return sequence == null && mix().equals(Mix.ORDINARY);
     }
 
     /** The options that ask for this mix again; empty for the ordinary one. */
     String words() {
-        return words(mix());
+        return plans().words();
     }
 
     /** The same for any mix. */

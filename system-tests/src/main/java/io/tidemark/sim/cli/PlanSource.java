@@ -1,7 +1,5 @@
 package io.tidemark.sim.cli;
 
-import io.tidemark.sim.plan.FaultMix;
-import io.tidemark.sim.plan.Mix;
 import io.tidemark.sim.plan.PlanText;
 import io.tidemark.sim.plan.SimPlan;
 import java.io.IOException;
@@ -24,8 +22,8 @@ final class PlanSource {
     private String source = "";
 
     /** The plan; ends the command with a word about what is wrong if there is none. */
-    SimPlan plan(Mix mix) {
-        return source.matches(NUMBER) ? FaultMix.draw(Long.parseLong(source), mix) : planOf(source);
+    SimPlan plan(Plans plans) {
+        return source.matches(NUMBER) ? plans.of(Long.parseLong(source)) : planOf(source);
     }
 
     private SimPlan planOf(String file) {

@@ -4,9 +4,14 @@ import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.plan.Mix;
-import io.tidemark.sim.plan.RestoreSequence;
+import io.tidemark.sim.plan.SimPlan;
+import io.tidemark.sim.run.RunResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /**
  * A fault that brokers can be made to have.
@@ -14,9 +19,14 @@ import java.util.List;
  * @param name by which the command line knows it
  * @param text what it is
  * @param rule that it breaks, as documents name it
- * @param mix that runs are drawn from
+ * @param planting gives a mix the fault
+ * @param symptom how the message of a violation begins that shows it
  */
-record PlantedFault(String name, String text, String rule, Mix mix) {
+record PlantedFault(
+        String name, String text, String rule, Habitat habitat, UnaryOperator<Mix> planting, Pattern symptom) {
+    /** Ends the search if a change of the mixes has left a condition that no plan meets. */
+    private static final int MOST_SKIPPED = 100_000;
+
     /** All of them. */
     static List<PlantedFault> all() {
         List<PlantedFault> all = new ArrayList<>();
@@ -24,7 +34,9 @@ record PlantedFault(String name, String text, String rule, Mix mix) {
                 "truncation",
                 "truncation to the high watermark",
                 "I1",
-                Mix.ORDINARY.with(TruncationMode.HIGH_WATERMARK)));
+                Habitats.PLAIN,
+                mix -> mix.with(TruncationMode.HIGH_WATERMARK),
+                Pattern.compile("I\\d")));
         for (SafetyRule rule : SafetyRule.values()) {
             all.add(of(rule));
         }
@@ -32,43 +44,51 @@ record PlantedFault(String name, String text, String rule, Mix mix) {
     }
 
     /** A rule behind another one is never the only thing between a fault and a loss: both are waived. */
-    private static PlantedFault of(SafetyRule rule) {
+    static PlantedFault of(SafetyRule rule) {
         List<SafetyRule> waived = new ArrayList<>();
         waived.add(rule);
         rule.shieldedBy().ifPresent(waived::add);
         SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
         return new PlantedFault(
-                rule.name(), rule.fault(), rule.rule(), mixFor(rule).with(rules));
+                rule.name(),
+                rule.fault(),
+                rule.rule(),
+                Habitats.of(rule),
+                mix -> mix.with(rules),
+                Pattern.compile(symptomOf(rule)));
     }
 
-    /** The options that plant it, and ask for its mix. */
-    String waived() {
-        return MixOptions.words(mix);
-    }
-
-    /** One in which most plans have what the fault needs. */
-    private static Mix mixFor(SafetyRule rule) {
-        Mix mix = Mix.ORDINARY;
+    /** Any rule of the same subject, unless the check for this harm belongs to another. */
+    private static String symptomOf(SafetyRule rule) {
         return switch (rule) {
-            // Only a run with transactions has READ_COMMITTED, and a model of Kafka's consumer.
-            case FOLLOWER_SERVES_STABLE, ONLY_LEADER_REJECTS_OFFSET -> mix.withTransactionsOneIn(1);
-            case PART_LISTS_LATER_ABORTS -> mix.withTransactionsOneIn(1).withTieredOneIn(1);
-            case LATE_HEARTBEAT_RELEASES_NOTHING ->
-                new Mix(mix.families(), mix.steps(), mix.rules(), mix.truncation(), 1, 0, 0, 0);
-            // A run with any of these plays no finale of an absence.
-            case ENDED_WAIT_IS_TOLD, INTERRUPTED_COPY_RESTARTS ->
-                mix.withTransactionsOneIn(0).withTieredOneIn(0).withMirroredOneIn(0);
-            case DAMAGED_LEADER_HOLDS_READERS, SEARCH_REMEMBERS_DAMAGE -> Mix.DAMAGE;
-            default -> mixForSubject(rule.rule());
+            case RETRY_IS_RECOGNIZED -> "history_duplicate";
+            case CLEANER_KEEPS_QUIET_KEYS -> "I\\d|history_acked_record_lost";
+            // ZooKeeper refuses the writes of a controller with stale versions, so the harm is that nothing moves.
+            case DOUBT_ENDS_TERM -> "I\\d|waited in vain for: all replicas are sound";
+            case MIRROR_REFUSES_WRITES -> "M2";
+            case UNRESPONSIVE_LEADER_REPLACED -> "LeaderServes";
+            case FAILOVER_KEEPS_PRODUCERS, SWITCH_NEEDS_ITS_PROOF, FENCE_HOLDS_AT_APPEND, PROOF_NEEDS_LOG_END ->
+                "M\\d|history_";
+            case FOLLOWER_SERVES_STABLE, PART_LISTS_LATER_ABORTS -> "T1|" + rule.rule();
+            default -> rule.rule().equals("T8") ? "[IT]\\d" : rule.rule().charAt(0) + "\\d";
         };
     }
 
-    private static Mix mixForSubject(String rule) {
-        return switch (rule.charAt(0)) {
-            case 'T' -> Mix.ORDINARY.withTransactionsOneIn(1);
-            case 'R' -> Mix.ORDINARY.withTieredOneIn(1);
-            case 'M' -> Mix.ORDINARY.withMirroredOneIn(1);
-            default -> rule.equals("I23") ? RestoreSequence.MIX : Mix.ORDINARY;
-        };
+    /** With the fault. */
+    Plans plans() {
+        return habitat.plans().with(planting.apply(habitat.plans().mix()));
+    }
+
+    /** The first one from that seed on that is worth a run. */
+    Optional<SimPlan> planFrom(long seed) {
+        return LongStream.range(seed, seed + MOST_SKIPPED)
+                .mapToObj(plans()::of)
+                .filter(habitat.condition())
+                .findFirst();
+    }
+
+    /** An exception, a timeout or another subject's check does not prove that this subject's checks work. */
+    boolean isShownBy(RunResult.Violated violated) {
+        return symptom.matcher(violated.message()).lookingAt();
     }
 }

@@ -47,7 +47,7 @@ final class ReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        SimPlan plan = source.plan(options.mix());
+        SimPlan plan = source.plan(options.plans());
         PrintWriter out = spec.commandLine().getOut();
         if (format == RunCommand.Format.text) {
             PlanText.write(plan).lines().forEach(line -> out.println("# " + line));

@@ -2,8 +2,6 @@ package io.tidemark.sim.cli;
 
 import io.tidemark.runtime.SystemClock;
 import io.tidemark.sim.Trace;
-import io.tidemark.sim.plan.FaultMix;
-import io.tidemark.sim.plan.Mix;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.RunResult;
 import io.tidemark.sim.run.SeedPool;
@@ -66,10 +64,10 @@ final class RunCommand implements Callable<Integer> {
         }
         Seeds range = Seeds.parse(seeds)
                 .orElseThrow(() -> new ParameterException(spec.commandLine(), "--seeds takes A..B, such as 1..1000"));
-        Mix mix = options.mix();
+        Plans plans = options.plans();
         SeedPool pool = new SeedPool(new SystemClock(), new SeedPool.Limits(threads, stopAfter));
         RunReport report = pool.run(
-                range, seed -> new SimRun(FaultMix.draw(seed, mix), Trace.OFF).run(), new Reporter(mix)::onResult);
+                range, seed -> new SimRun(plans.of(seed), Trace.OFF).run(), new Reporter(plans)::onResult);
         List<String> missed = options.isOrdinary() ? report.missed(RunReport.Floors.ORDINARY) : List.of();
         print(report, missed);
         if (!report.violations().isEmpty()) {
@@ -90,12 +88,12 @@ final class RunCommand implements Callable<Integer> {
 
     /** Tells a person what is found, and how far it is. */
     private final class Reporter {
-        private final Mix mix;
+        private final Plans plans;
         private final PrintWriter err = spec.commandLine().getErr();
         private long runs;
 
-        Reporter(Mix mix) {
-            this.mix = mix;
+        Reporter(Plans plans) {
+            this.plans = plans;
         }
 
         void onResult(SeedResult told) {
@@ -103,7 +101,7 @@ final class RunCommand implements Callable<Integer> {
             if (told.result() instanceof RunResult.Violated) {
                 String words = options.words();
                 String source = told.seed() + (words.isEmpty() ? "" : " " + words);
-                Violations.report(Violations.traced(FaultMix.draw(told.seed(), mix)), source)
+                Violations.report(Violations.traced(plans.of(told.seed())), source)
                         .forEach(err::println);
             } else if (told.result() instanceof RunResult.NotJudged unfinished) {
                 err.println("seed " + told.seed() + " is not judged: " + unfinished.reason());

@@ -47,7 +47,7 @@ final class ShrinkCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        SimPlan plan = source.plan(options.mix());
+        SimPlan plan = source.plan(options.plans());
         PrintWriter err = spec.commandLine().getErr();
         Optional<String> violated = run(plan).violated();
         if (violated.isEmpty()) {

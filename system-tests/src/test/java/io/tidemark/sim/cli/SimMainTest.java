@@ -119,7 +119,7 @@ final class SimMainTest {
         assertThat(execute("replay", file.toString())).isEqualTo(SimMain.VIOLATED);
     }
 
-    // Fails if: FaultsCommand.search() draws under all rules
+    // Fails if: PlantedFault.plans() draws under all rules
     @Test
     void shouldShowThatAPlantedFaultIsFound() {
         // when
@@ -131,6 +131,28 @@ final class SimMainTest {
                 .contains("| planted fault |")
                 .containsPattern(
                         "\\| truncation to the high watermark \\| I1 \\| `.*` \\| \\d+, \\d+, \\d+ \\| \\d+ \\| [A-Z]\\w+");
+    }
+
+    // Fails if: Plans.words() leaves out the sequence or the rule
+    @Test
+    void shouldCountMissedFaultsAndSayHowToReplayThem() {
+        int code = execute("faults", "--only", "ACK_WHEN_COMMITTED,G5", "--runs", "1");
+
+        assertThat(code).as(err.toString()).isEqualTo(SimMain.SHOWED_TOO_LITTLE);
+        String options = "--sequence DEPOSED_DURING_JOIN --without UNLOAD_RESPONDS_TO_ALL";
+        assertThat(out.toString())
+                .contains("replay with: " + options)
+                .contains("0 of 2 planted faults found in 4 runs")
+                .contains("missed: ACK_WHEN_COMMITTED,UNLOAD_RESPONDS_TO_ALL");
+        assertThat(execute(("replay 1 " + options).split(" ", -1))).isEqualTo(SimMain.VIOLATED);
+    }
+
+    @Test
+    void shouldRefuseAnUnknownFaultAmongOthersAndAMixWithASequence() {
+        assertThat(execute("faults", "--only", "truncation,nothing")).isEqualTo(64);
+        assertThat(err.toString()).contains("unknown planted fault \"nothing\"");
+        assertThat(execute("replay", "1", "--sequence", "LOST_DECISIONS", "--steps", "2")).isEqualTo(64);
+        assertThat(err.toString()).contains("--sequence fixes the plan");
     }
 
     // I7. Fails if: ScenarioCommand.call() plays under all rules whatever it is told

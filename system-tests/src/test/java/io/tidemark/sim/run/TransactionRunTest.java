@@ -9,14 +9,13 @@ import io.tidemark.sim.Trace;
 import io.tidemark.sim.plan.FaultMix;
 import io.tidemark.sim.plan.Mix;
 import io.tidemark.sim.plan.PlanText;
+import io.tidemark.sim.plan.RareSequence;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TimedFault;
 import io.tidemark.sim.plan.ZooKeeperFault;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,35 +59,14 @@ final class TransactionRunTest {
         assertThat(isFound).as("%s in 200 seeds from %d", check, recorded).isTrue();
     }
 
-    // Fails if: FencedEnds is removed
-    @Test
-    void shouldFindAMarkerThatIsAppliedAgain() {
-        assertFound(SafetyRule.MARKER_APPLIED_ONCE, "FencedEnds", """
-                at 0ms duplicate txn-coordinator -> 1 permille 900 late 150ms for 2s
-                at 0ms duplicate txn-coordinator -> 2 permille 900 late 150ms for 2s
-                at 0ms duplicate txn-coordinator -> 3 permille 900 late 150ms for 2s
-                """);
-    }
-
-    // Fails if: WholeTransactions is removed
-    @Test
-    void shouldFindMarkersThatOutliveTheirDecision() {
-        assertFound(SafetyRule.MARKERS_AFTER_DECISION, "WholeTransactions", """
-                at 500ms hold fetch 1 -> txn-coordinator for 200ms
-                at 500ms hold fetch 2 -> txn-coordinator for 200ms
-                at 500ms hold fetch 3 -> txn-coordinator for 200ms
-                at 690ms crash txn-coordinator down 900ms
-                """);
-    }
-
-    /** For a fault that the mix shows once in hundreds of runs. */
-    private static void assertFound(SafetyRule waived, String check, String faults) {
-        String writers = IntStream.range(300, 306)
-                .mapToObj(id -> "txn-producer " + id + " v1 timeout 300ms\n")
-                .collect(Collectors.joining());
-        String plan = "brokers 3 session 600ms lag 400ms\nlength 1500ms\n" + writers + faults;
-
-        WrittenPlans.assertFound(waived, check, plan, any -> true);
+    // The mix shows these once in hundreds of runs. Fails if: the named check is removed
+    @ParameterizedTest
+    @CsvSource({
+        "MARKER_APPLIED_ONCE, FencedEnds, REPEATED_MARKERS",
+        "MARKERS_AFTER_DECISION, WholeTransactions, LOST_DECISIONS"
+    })
+    void shouldFindARareFault(SafetyRule waived, String check, RareSequence sequence) {
+        WrittenPlans.assertFound(waived, check, sequence::plan, (run, result) -> true);
     }
 
     // Fails if: a client of transactions draws from anything but the run's randomness

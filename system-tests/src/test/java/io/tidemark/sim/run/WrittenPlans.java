@@ -3,9 +3,14 @@ package io.tidemark.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.Trace;
-import io.tidemark.sim.plan.PlanText;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.plan.RareSequence;
+import io.tidemark.sim.plan.SimPlan;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
@@ -17,21 +22,37 @@ final class WrittenPlans {
 
     /** Some seed must violate that check with the planted fault, and be clean without it. */
     static void assertFound(SafetyRule waived, String check, String plan, Predicate<RunResult> hasCause) {
+        assertFound(waived, check, written(plan), (run, result) -> hasCause.test(result));
+    }
+
+    /** The same, in a run that has used the excuse before its violation. */
+    static void assertFoundAfter(Excuse used, SafetyRule waived, String check, String plan) {
+        assertFound(waived, check, written(plan), (run, result) -> run.usedExcuses().contains(used));
+    }
+
+    static void assertFound(
+            SafetyRule waived,
+            String check,
+            BiFunction<Long, SafetyRules, SimPlan> plans,
+            BiPredicate<SimRun, RunResult> hasCause) {
         long seed = LongStream.rangeClosed(1, SEEDS)
                 .filter(each -> {
-                    RunResult result = run(each, plan + "without " + waived);
+                    SimRun run = new SimRun(plans.apply(each, SafetyRules.without(waived)), Trace.OFF);
+                    RunResult result = run.run();
                     System.out.println(waived + ", seed " + each + ": " + result.violated());
-                    return result.violated().equals(Optional.of(check)) && hasCause.test(result);
+                    return result.violated().equals(Optional.of(check)) && hasCause.test(run, result);
                 })
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + check + " in " + SEEDS + " seeds"));
 
-        assertThat(run(seed, plan)).as("seed %d without the fault", seed).isInstanceOf(RunResult.Clean.class);
+        assertThat(new SimRun(plans.apply(seed, SafetyRules.ALL), Trace.OFF).run()).as("seed %d without the fault", seed).isInstanceOf(RunResult.Clean.class);
     }
 
     static RunResult run(long seed, String plan) {
-        PlanText.Parsed parsed = PlanText.parse("seed " + seed + "\n" + plan);
-        assertThat(parsed).isInstanceOf(PlanText.Parsed.Plan.class);
-        return new SimRun(((PlanText.Parsed.Plan) parsed).plan(), Trace.OFF).run();
+        return new SimRun(written(plan).apply(seed, SafetyRules.ALL), Trace.OFF).run();
+    }
+
+    private static BiFunction<Long, SafetyRules, SimPlan> written(String plan) {
+        return (seed, rules) -> RareSequence.planOf(plan, seed, rules);
     }
 }
