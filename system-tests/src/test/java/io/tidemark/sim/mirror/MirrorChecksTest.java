@@ -8,6 +8,7 @@ import io.tidemark.model.Isolation;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.Violation;
 import io.tidemark.sim.excuse.Excuse;
@@ -143,6 +144,57 @@ final class MirrorChecksTest {
         reader.onPoll(List.of(new RecordMark(2, "k", "v2")));
 
         assertThatThrownBy(() -> rig.link.compare(false)).hasMessageStartingWith("history_poll_skip");
+    }
+
+    // Fails if: ReadChecks.onFall() accepts any position once the source has lost a record
+    @Test
+    void shouldJudgeAPositionInFrontOfTheSourcesLoss() {
+        readAheadOfTheCopy(SafetyRules.ALL);
+
+        assertThatThrownBy(() -> readAheadOfTheCopy(SafetyRules.without(SafetyRule.POSITION_AWAITS_COPY)))
+                .hasMessageContainingAll("M7", "at offset 6", "is out of range");
+    }
+
+    // Fails if: EpochReader accepts a truncation from a leader of an earlier epoch
+    @Test
+    void shouldFindADeposedLeaderThatReportsATruncation() {
+        returnToDeposedLeader(SafetyRules.ALL);
+
+        assertThatThrownBy(() -> returnToDeposedLeader(SafetyRules.without(SafetyRule.COPIED_EPOCH_STAYS_OPEN)))
+                .hasMessageContainingAll("M7", "at offset 7", "ends at 5");
+    }
+
+    /** The mirror has five records, and the source loses its eighth. */
+    private static void readAheadOfTheCopy(SafetyRules rules) {
+        MirrorRig rig = caughtUp(rules);
+        var unused = rig.pause();
+        rig.write(3);
+        rig.source.reelect(7);
+        EpochReader reader = rig.startReader(6, -1);
+        rig.cluster.run(Duration.ofSeconds(1));
+        assertThat(reader.position()).isEqualTo(6);
+    }
+
+    /** A consumer reads two more records at the next leader, and then reaches only the old one. */
+    private static void returnToDeposedLeader(SafetyRules rules) {
+        MirrorRig rig = caughtUp(rules);
+        SimCluster cluster = rig.cluster;
+        int deposed = cluster.leader().orElseThrow();
+        List<Integer> others =
+                cluster.brokerIds().stream().filter(id -> id != deposed).toList();
+        others.forEach(id -> cluster.cut(id, deposed));
+        cluster.cutFromZooKeeper(deposed);
+        cluster.pause(deposed);
+        rig.await("another leads", () -> cluster.leader().filter(others::contains).isPresent());
+        rig.write(2);
+        EpochReader reader = rig.startReader(-1, -1);
+        rig.await("all is read", () -> reader.position() == 7);
+
+        var unused = rig.source.network().cut();
+        others.forEach(cluster::crash);
+        cluster.resume(deposed);
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(reader.position()).isEqualTo(7);
     }
 
     private static MirrorRig linked(SafetyRules rules) {

@@ -188,6 +188,15 @@ final class MirrorRig {
 
     /** As a consumer with that committed offset and epoch. */
     List<String> readFrom(long offset, int epoch) {
+        EpochReader reader = startReader(offset, epoch);
+        await("all is read", () -> reader.position() >= leader().view().highWatermark());
+        reader.stop();
+        return reader.read().stream()
+                .map(record -> String.valueOf(record.value()))
+                .toList();
+    }
+
+    EpochReader startReader(long offset, int epoch) {
         int id = 600 + readers++;
         EpochReader reader = new EpochReader(
                 new ProcessThreads(cluster.world(), id, "client/" + id),
@@ -197,11 +206,7 @@ final class MirrorRig {
                 counts);
         reader.seek(offset, epoch);
         reader.start();
-        await("all is read", () -> reader.position() >= leader().view().highWatermark());
-        reader.stop();
-        return reader.read().stream()
-                .map(record -> String.valueOf(record.value()))
-                .toList();
+        return reader;
     }
 
     void await(String what, BooleanSupplier condition) {

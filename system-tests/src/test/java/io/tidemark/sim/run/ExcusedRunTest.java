@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import static io.tidemark.sim.run.WrittenPlans.assertFound;
+import static io.tidemark.sim.run.WrittenPlans.assertFoundAfter;
 import static io.tidemark.sim.run.WrittenPlans.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,11 @@ final class ExcusedRunTest {
 
     private static final String BLACKOUT = "at 150ms power-loss 1 2 3 down 20ms\n";
 
+    private static final String MIRROR = """
+            brokers 3 session 600ms lag 300ms
+            mirror-of kafka-4 first-epoch 0 backlog 300ms lane 800 uncommitted 500 retention 0ms
+            length 3s
+            """;
     private static final String UNCLEAN_ELECTION = """
             at 100ms stop 3 down 900ms
             at 990ms crash 1 down 1100ms
@@ -84,6 +90,52 @@ final class ExcusedRunTest {
 
         assertThat(result).isInstanceOf(RunResult.Clean.class);
         assertThat(result.counts().judged().excuses()).containsKey(Excuse.LAST_COPY_DAMAGED);
+    }
+
+    // Fails if: a run ends without its final checks when the last copy is damaged
+    @Test
+    void shouldFindADuplicateAfterTheLastCopyWasDamaged() {
+        String faults = """
+                client 102 acks all idempotence on partition 1 rate 30
+                at 0ms transfer 1
+                at 1000ms wipe 2 down 1000ms
+                at 1000ms wipe 3 down 1000ms
+                at 1900ms flip-bits 1
+                at 2500ms drop 1 -> 102 permille 300 for 1500ms
+                """;
+
+        assertFoundAfter(
+                Excuse.LAST_COPY_DAMAGED, SafetyRule.RETRY_IS_RECOGNIZED, "history_duplicate", plan("delete", faults));
+    }
+
+    // Fails if: the operator trims such a gap, or the last reader starts behind it
+    @Test
+    void shouldFindAGapInATierAfterARestoreHasForgottenAMirrorsRestart() {
+        String faults = """
+                tiering part 400 block 150 page 3 catch-up 900 cache 8192 upload 50ms local 1 0ms
+                at 400ms zk-backup
+                at 500ms source cut for 400ms
+                at 500ms store down all for 2500ms
+                at 850ms source trim-all
+                at 1700ms source down for 1300ms
+                at 1700ms zk-restore announced down 20ms
+                at 2s link failover
+                """;
+
+        assertFound(SafetyRule.REPLICA_STORES_DELETION, "MirrorsSettle", MIRROR + faults, any -> true);
+    }
+
+    // Fails if: MovingGroup joins when a commit is refused after a loss
+    @Test
+    void shouldFindAGroupThatCannotCommitAfterItsCopiedOffsetsWereLost() {
+        String faults = """
+                at 500ms wipe 1 down 20ms
+                at 500ms wipe 2 down 20ms
+                at 500ms wipe 3 down 20ms
+                at 2s link move-group for 100ms
+                """;
+
+        assertFound(SafetyRule.COMMITS_MOVE_GROUP, "CopiedOffsets", MIRROR + faults, AFTER_A_LOSS);
     }
 
     private static String plan(String cleanup, String faults) {
