@@ -60,7 +60,7 @@ record FaultSearch(Function<SimPlan, RunResult> runner, Clock clock, long firstS
             next = seed + 1;
             runs++;
             if (runner.apply(plan.get()) instanceof RunResult.Violated violated) {
-                RunResult control = runner.apply(fault.habitat().plans().of(seed));
+                RunResult control = runner.apply(fault.space().plans().of(seed));
                 if (control instanceof RunResult.Violated) {
                     real.add(new SeedResult(seed, control));
                 } else {

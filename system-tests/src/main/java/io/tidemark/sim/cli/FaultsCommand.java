@@ -159,7 +159,7 @@ final class FaultsCommand implements Callable<Integer> {
         }
         row.real()
                 .forEach(real -> out.println("VIOLATED " + checks(List.of(real)) + " without a planted fault: replay "
-                        + real.seed() + " " + fault.habitat().plans().words()));
+                        + real.seed() + " " + fault.space().plans().words()));
         out.flush();
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
  * @param symptom how the message of a violation begins that shows it
  */
 record PlantedFault(
-        String name, String text, String rule, Habitat habitat, UnaryOperator<Mix> planting, Pattern symptom) {
+        String name, String text, String rule, SearchSpace space, UnaryOperator<Mix> planting, Pattern symptom) {
     /** Ends the search if a change of the mixes has left a condition that no plan meets. */
     private static final int MOST_SKIPPED = 100_000;
 
@@ -34,7 +34,7 @@ record PlantedFault(
                 "truncation",
                 "truncation to the high watermark",
                 "I1",
-                Habitats.PLAIN,
+                SearchSpaces.PLAIN,
                 mix -> mix.with(TruncationMode.HIGH_WATERMARK),
                 Pattern.compile("I\\d")));
         for (SafetyRule rule : SafetyRule.values()) {
@@ -53,7 +53,7 @@ record PlantedFault(
                 rule.name(),
                 rule.fault(),
                 rule.rule(),
-                Habitats.of(rule),
+                SearchSpaces.of(rule),
                 mix -> mix.with(rules),
                 Pattern.compile(symptomOf(rule)));
     }
@@ -76,14 +76,14 @@ record PlantedFault(
 
     /** With the fault. */
     Plans plans() {
-        return habitat.plans().with(planting.apply(habitat.plans().mix()));
+        return space.plans().with(planting.apply(space.plans().mix()));
     }
 
     /** The first one from that seed on that is worth a run. */
     Optional<SimPlan> planFrom(long seed) {
         return LongStream.range(seed, seed + MOST_SKIPPED)
                 .mapToObj(plans()::of)
-                .filter(habitat.condition())
+                .filter(space.condition())
                 .findFirst();
     }
 

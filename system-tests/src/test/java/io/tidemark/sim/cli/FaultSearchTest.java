@@ -18,7 +18,7 @@ import picocli.CommandLine;
 final class FaultSearchTest {
     private static final RunResult CLEAN = new RunResult.Clean(RunCounts.NONE, 0);
 
-    // Fails if: a mix no longer draws what a habitat asks for; MixOptions.words() leaves out an option
+    // Fails if: a mix no longer draws what a search space asks for; MixOptions.words() leaves out an option
     @Test
     void shouldHaveAPlanForEachFaultThatItsOptionsDrawAgain() {
         MixOptions options = new MixOptions();

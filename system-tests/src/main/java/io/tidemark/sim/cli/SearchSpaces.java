@@ -19,24 +19,24 @@ import io.tidemark.sim.plan.RestoreSequence;
  * Says for each planted fault what a plan needs to show it. It names no seeds, since any change of timing would move them. A fault without
  * an entry is searched in all plans of its subject.
  */
-final class Habitats {
+final class SearchSpaces {
     /** Without groups, transactions, tiers and mirrors, which make a run several times as long. */
-    static final Habitat PLAIN = workloads(0, 0, 0, 0);
+    static final SearchSpace PLAIN = workloads(0, 0, 0, 0);
 
-    private static final Habitat GROUPS = workloads(1, 0, 0, 0).lacking("deletions");
-    private static final Habitat TRANSACTIONS = workloads(0, 1, 0, 0).lacking("deletions");
-    private static final Habitat TIERS = workloads(0, 0, 1, 0).having("cleanup delete").lacking("deletions");
-    private static final Habitat MIRRORS = workloads(0, 0, 0, 1);
+    private static final SearchSpace GROUPS = workloads(1, 0, 0, 0).lacking("deletions");
+    private static final SearchSpace TRANSACTIONS = workloads(0, 1, 0, 0).lacking("deletions");
+    private static final SearchSpace TIERS = workloads(0, 0, 1, 0).having("cleanup delete").lacking("deletions");
+    private static final SearchSpace MIRRORS = workloads(0, 0, 0, 1);
 
     /** One step, which the condition makes an episode. */
-    private static final Habitat EPISODE =
+    private static final SearchSpace EPISODE =
             PLAIN.steps(1).only(NETWORK, PROCESS, ZOOKEEPER, OPERATOR).lacking("deletions");
 
-    private static final Habitat ABSENCE = PLAIN.steps(1).only(PROCESS, OPERATOR).having("deletions");
+    private static final SearchSpace ABSENCE = PLAIN.steps(1).only(PROCESS, OPERATOR).having("deletions");
 
-    private Habitats() {}
+    private SearchSpaces() {}
 
-    static Habitat of(SafetyRule rule) {
+    static SearchSpace of(SafetyRule rule) {
         return switch (rule.rule().charAt(0)) {
             case 'G' -> ofGroups(rule);
             case 'T' -> ofTransactions(rule);
@@ -53,10 +53,10 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofReplication(SafetyRule rule) {
+    private static SearchSpace ofReplication(SafetyRule rule) {
         return switch (rule) {
-            case FETCH_IN_ONE_EPOCH, BATCH_NOT_ABOVE_FETCH -> Habitat.of(RareSequence.LATE_FETCH);
-            case PROGRESS_OF_THIS_EPOCH -> Habitat.of(RareSequence.LEADER_RETURNS);
+            case FETCH_IN_ONE_EPOCH, BATCH_NOT_ABOVE_FETCH -> SearchSpace.of(RareSequence.LATE_FETCH);
+            case PROGRESS_OF_THIS_EPOCH -> SearchSpace.of(RareSequence.LEADER_RETURNS);
             case EPOCH_WALK -> EPISODE.inOrder("hold fetch-answer", "transfer", "transfer");
             case JOIN_FROM_EPOCH_START, FOLLOWER_KEEPS_HIGH_WATERMARK ->
                 EPISODE.having("hold fetch-answer.*\n.*hold fetch .*\n.*hold fetch-answer.*\n.*transfer");
@@ -66,7 +66,7 @@ final class Habitats {
             case WRITE_CHECKS_EPOCH -> EPISODE.inOrder("detection fast", "zk-cut controller", "crash controller");
             case LOWERED_MIN_ISR_CLEARS ->
                 PLAIN.only(PROCESS, OPERATOR).inOrder("brokers 3 min.insync.replicas 2", "crash", "crash", "min-isr 1");
-            case PROPOSED_EPOCH_IS_LIVE -> Habitat.of(RareSequence.WIPED_WHILE_PROPOSED);
+            case PROPOSED_EPOCH_IS_LIVE -> SearchSpace.of(RareSequence.WIPED_WHILE_PROPOSED);
             case NEW_LOGS_NEW_INCARNATION, VOID_STAYS_ON_RECORD -> PLAIN.having("flush async", "power-loss 1 2 3");
             case NEW_INCARNATION_LEAVES_ISR, STAYING_ENTRY_COPIED -> PLAIN.steps(2).only(DISK).having("wipe");
             case SYNC_COUNTS_FORCED -> PLAIN.having("flush sync");
@@ -81,24 +81,24 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofRestores(SafetyRule rule) {
+    private static SearchSpace ofRestores(SafetyRule rule) {
         return switch (rule) {
             case RESTORE_IS_NOTICED, MARK_IS_STORED, COLD_START_RAISES_EPOCHS ->
-                Habitat.of(RestoreSequence.STALE_LEADER_WRITES);
-            case INHERITED_COMMIT_YIELDS -> Habitat.of(RestoreSequence.STALE_LEADER_IDLES);
-            case COLD_START_ASKS_LOGS -> Habitat.of(RestoreSequence.ONLY_LOGS_KNOW);
-            case RESTORED_EPOCHS_FOLLOW_CLOCK -> Habitat.of(RestoreSequence.DISKS_LOST);
-            case ROLE_BELOW_CEILING -> Habitat.of(RestoreSequence.AHEAD_OF_CLOCK);
-            case PRODUCER_IDS_FOLLOW_CLOCK -> Habitat.of(RestoreSequence.IDS_IN_NO_MARK);
-            case RESTORE_LEAVES_GAP -> Habitat.of(RestoreSequence.CONTROLLERS_IN_NO_MARK);
-            case ANNOUNCED_EPOCH_IS_STORED -> Habitat.of(RestoreSequence.TWICE);
-            case ADOPTION_LEAVES_GAP -> Habitat.of(RestoreSequence.ADOPTION);
-            case INHERITED_COMMIT_IS_RECORDED -> Habitat.of(RestoreSequence.INHERITED_COMMIT);
-            default -> Habitat.of(RestoreSequence.MIX);
+                SearchSpace.of(RestoreSequence.STALE_LEADER_WRITES);
+            case INHERITED_COMMIT_YIELDS -> SearchSpace.of(RestoreSequence.STALE_LEADER_IDLES);
+            case COLD_START_ASKS_LOGS -> SearchSpace.of(RestoreSequence.ONLY_LOGS_KNOW);
+            case RESTORED_EPOCHS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.DISKS_LOST);
+            case ROLE_BELOW_CEILING -> SearchSpace.of(RestoreSequence.AHEAD_OF_CLOCK);
+            case PRODUCER_IDS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.IDS_IN_NO_MARK);
+            case RESTORE_LEAVES_GAP -> SearchSpace.of(RestoreSequence.CONTROLLERS_IN_NO_MARK);
+            case ANNOUNCED_EPOCH_IS_STORED -> SearchSpace.of(RestoreSequence.TWICE);
+            case ADOPTION_LEAVES_GAP -> SearchSpace.of(RestoreSequence.ADOPTION);
+            case INHERITED_COMMIT_IS_RECORDED -> SearchSpace.of(RestoreSequence.INHERITED_COMMIT);
+            default -> SearchSpace.of(RestoreSequence.MIX);
         };
     }
 
-    private static Habitat ofAbsences(SafetyRule rule) {
+    private static SearchSpace ofAbsences(SafetyRule rule) {
         return switch (rule) {
             case FOLLOWER_KEEPS_TOMBSTONES -> ABSENCE.inOrder("wait 600000ms", "crash", "crash", "crash");
             case FORGOTTEN_BOUND_IS_DURABLE -> ABSENCE.inOrder("then all-outdated", "crash", "crash", "crash");
@@ -110,10 +110,10 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofGroups(SafetyRule rule) {
+    private static SearchSpace ofGroups(SafetyRule rule) {
         return switch (rule) {
-            case LATE_HEARTBEAT_RELEASES_NOTHING -> Habitat.of(RareSequence.LATE_HEARTBEATS);
-            case UNLOAD_RESPONDS_TO_ALL -> Habitat.of(RareSequence.DEPOSED_DURING_JOIN);
+            case LATE_HEARTBEAT_RELEASES_NOTHING -> SearchSpace.of(RareSequence.LATE_HEARTBEATS);
+            case UNLOAD_RESPONDS_TO_ALL -> SearchSpace.of(RareSequence.DEPOSED_DURING_JOIN);
             case LOAD_STARTS_SESSIONS -> GROUPS.having("consumer instance.* die");
             case LOAD_DELETES_ORPHANS, LOAD_ISOLATES_UNREADABLE -> ABSENCE;
             case FAILED_LOAD_HANDS_OVER -> ABSENCE.having("then small-heap");
@@ -121,14 +121,14 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofTransactions(SafetyRule rule) {
+    private static SearchSpace ofTransactions(SafetyRule rule) {
         return switch (rule) {
-            case MARKER_APPLIED_ONCE -> Habitat.of(RareSequence.REPEATED_MARKERS);
-            case MARKERS_AFTER_DECISION -> Habitat.of(RareSequence.LOST_DECISIONS);
-            case APPEND_CHECKS_NUMBER -> Habitat.of(RareSequence.LATE_VERIFICATIONS);
-            case MARKER_OUTLIVES_ABSENT_REPLICA -> Habitat.of(RareSequence.AWAY_FOR_MARKERS);
+            case MARKER_APPLIED_ONCE -> SearchSpace.of(RareSequence.REPEATED_MARKERS);
+            case MARKERS_AFTER_DECISION -> SearchSpace.of(RareSequence.LOST_DECISIONS);
+            case APPEND_CHECKS_NUMBER -> SearchSpace.of(RareSequence.LATE_VERIFICATIONS);
+            case MARKER_OUTLIVES_ABSENT_REPLICA -> SearchSpace.of(RareSequence.AWAY_FOR_MARKERS);
             case TXN_STATE_LOADED_EACH_TERM, UNKNOWN_OUTCOME_IS_NO_FAILURE ->
-                Habitat.of(RareSequence.COORDINATOR_RETURNS);
+                SearchSpace.of(RareSequence.COORDINATOR_RETURNS);
             case END_CHECKS_EPOCH, TXN_RETRY_IS_RECOGNIZED -> TRANSACTIONS.only(NETWORK);
             case OFFSETS_PENDING_UNTIL_MARKER -> TRANSACTIONS.having("ms offsets");
             case TXN_STATE_IS_FLUSHED, TXN_RECORDS_ARE_FLUSHED, TXN_OFFSETS_ARE_FLUSHED ->
@@ -137,8 +137,8 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofReads(SafetyRule rule) {
-        Habitat damage = PLAIN.only(DAMAGE, OPERATOR).having("cleanup delete");
+    private static SearchSpace ofReads(SafetyRule rule) {
+        SearchSpace damage = PLAIN.only(DAMAGE, OPERATOR).having("cleanup delete");
         return switch (rule) {
             // Only a run with transactions has READ_COMMITTED, and a model of Kafka's consumer.
             case FOLLOWER_SERVES_STABLE -> TRANSACTIONS.having("racks 3");
@@ -149,14 +149,14 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofTiers(SafetyRule rule) {
+    private static SearchSpace ofTiers(SafetyRule rule) {
         // A finale brings its own faults.
-        Habitat calm = TIERS.steps(2).only();
-        Habitat hung = calm.having("finale hung-store");
-        Habitat loss = TIERS.only(STORE, OPERATOR).having("lose-objects", "retention 0 0ms", "finale none");
+        SearchSpace calm = TIERS.steps(2).only();
+        SearchSpace hung = calm.having("finale hung-store");
+        SearchSpace loss = TIERS.only(STORE, OPERATOR).having("lose-objects", "retention 0 0ms", "finale none");
         return switch (rule) {
-            case CLAIM_BEFORE_LIST -> Habitat.of(RareSequence.OVERTAKEN_UPLOADER);
-            case LIST_CONFIRMS_MANIFEST -> Habitat.of(RareSequence.DEPOSED_UPLOADER);
+            case CLAIM_BEFORE_LIST -> SearchSpace.of(RareSequence.OVERTAKEN_UPLOADER);
+            case LIST_CONFIRMS_MANIFEST -> SearchSpace.of(RareSequence.DEPOSED_UPLOADER);
             case LOSS_WAITS_FOR_TIER -> TIERS.only(DISK).having("wipe 1.*\n.*wipe 2.*\n.*wipe 3");
             case RESTART_KEEPS_PRODUCERS -> TIERS.only(DISK).having("wipe");
             case UPLOAD_NEEDS_MIN_ISR -> TIERS.having("brokers 3 min.insync.replicas 2", "finale none");
@@ -181,13 +181,13 @@ final class Habitats {
         };
     }
 
-    private static Habitat ofMirrors(SafetyRule rule) {
-        Habitat link = MIRRORS.steps(4).only(SOURCE, OPERATOR);
-        Habitat kafka = link.having("mirror-of kafka", "cleanup delete");
+    private static SearchSpace ofMirrors(SafetyRule rule) {
+        SearchSpace link = MIRRORS.steps(4).only(SOURCE, OPERATOR);
+        SearchSpace kafka = link.having("mirror-of kafka", "cleanup delete");
         return switch (rule) {
             case SOURCE_HAS_LAST_EPOCH -> kafka.only(SOURCE).having("source cut.*\n.*source elect-unclean");
             case RESTART_AT_SOURCE_START -> kafka.only(SOURCE).having("source cut.*\n.*source trim-all");
-            case STOP_IS_CONFIRMED -> Habitat.of(RareSequence.WRONG_EPOCH_END);
+            case STOP_IS_CONFIRMED -> SearchSpace.of(RareSequence.WRONG_EPOCH_END);
             case LAG_IS_CONFIRMED -> kafka.only(SOURCE).having("source quota");
             case PROOF_NEEDS_LOG_END -> kafka.having("source stall");
             case FENCE_HOLDS_AT_APPEND -> link.having("mirror-of tidemark", "source stall");
@@ -206,9 +206,9 @@ final class Habitats {
     }
 
     /** Each is 1 if all plans have it, and 0 if none has. */
-    private static Habitat workloads(int groups, int transactions, int tiers, int mirrors) {
+    private static SearchSpace workloads(int groups, int transactions, int tiers, int mirrors) {
         Mix mix = Mix.ORDINARY;
-        return Habitat.of(new Mix(
+        return SearchSpace.of(new Mix(
                 mix.families(), mix.steps(), mix.rules(), mix.truncation(), groups, transactions, tiers, mirrors));
     }
 }

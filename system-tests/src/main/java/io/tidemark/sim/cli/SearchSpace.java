@@ -20,21 +20,21 @@ import java.util.stream.Stream;
  * @param plans without the fault
  * @param condition of those that are worth a run
  */
-record Habitat(Plans plans, Predicate<SimPlan> condition) {
-    static Habitat of(Mix mix) {
-        return new Habitat(new Plans(mix, Optional.empty()), plan -> true);
+record SearchSpace(Plans plans, Predicate<SimPlan> condition) {
+    static SearchSpace of(Mix mix) {
+        return new SearchSpace(new Plans(mix, Optional.empty()), plan -> true);
     }
 
-    static Habitat of(RareSequence sequence) {
-        return new Habitat(new Plans(Mix.ORDINARY, Optional.of(sequence)), plan -> true);
+    static SearchSpace of(RareSequence sequence) {
+        return new SearchSpace(new Plans(Mix.ORDINARY, Optional.of(sequence)), plan -> true);
     }
 
-    static Habitat of(RestoreSequence sequence) {
+    static SearchSpace of(RestoreSequence sequence) {
         return of(RestoreSequence.MIX).where(plan -> plan.equals(sequence.plan(plan.seed(), plan.rules())));
     }
 
     /** Only plans whose text has a match for each of these regular expressions. */
-    Habitat having(String... expressions) {
+    SearchSpace having(String... expressions) {
         List<Pattern> patterns = Stream.of(expressions).map(Pattern::compile).toList();
         return where(plan -> {
             String text = PlanText.write(plan);
@@ -43,28 +43,28 @@ record Habitat(Plans plans, Predicate<SimPlan> condition) {
     }
 
     /** Only plans that have these words in this order. */
-    Habitat inOrder(String... words) {
+    SearchSpace inOrder(String... words) {
         return having("(?s)" + String.join(".*", words));
     }
 
-    Habitat lacking(String words) {
+    SearchSpace lacking(String words) {
         return where(plan -> !PlanText.write(plan).contains(words));
     }
 
     /** With faults of these families alone. */
-    Habitat only(FaultFamily... families) {
+    SearchSpace only(FaultFamily... families) {
         return drawing(new TreeSet<>(List.of(families)), plans.mix().steps());
     }
 
-    Habitat steps(int steps) {
+    SearchSpace steps(int steps) {
         return drawing(plans.mix().families(), steps);
     }
 
-    private Habitat where(Predicate<SimPlan> further) {
-        return new Habitat(plans, condition.and(further));
+    private SearchSpace where(Predicate<SimPlan> further) {
+        return new SearchSpace(plans, condition.and(further));
     }
 
-    private Habitat drawing(SortedSet<FaultFamily> families, int steps) {
+    private SearchSpace drawing(SortedSet<FaultFamily> families, int steps) {
         Mix mix = plans.mix();
         Mix other = new Mix(
                 families,
@@ -75,6 +75,6 @@ record Habitat(Plans plans, Predicate<SimPlan> condition) {
                 mix.transactionsOneIn(),
                 mix.tieredOneIn(),
                 mix.mirroredOneIn());
-        return new Habitat(plans.with(other), condition);
+        return new SearchSpace(plans.with(other), condition);
     }
 }
