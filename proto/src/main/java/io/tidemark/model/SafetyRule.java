@@ -414,8 +414,11 @@ public enum SafetyRule {
     /** A reset also moves back the offsets that groups have committed here. Without it they skip what is copied again. */
     RESET_MOVES_OWN_OFFSETS("M5", "own offset stays beyond a reset"),
 
-    /** A mirror's leader epoch stays well above its source's. Without it a position of the source's next epoch seems truncated. */
+    /** A mirror's leader epoch stays well above its source's. Without it a consumer from a later epoch there ignores the leader. */
     EPOCH_KEEPS_ITS_MARGIN("M7", "leader epoch just above the source's"),
+
+    /** A mirror's own leader epoch has no end either. Without it a position seems truncated when the source is in the same epoch. */
+    OWN_EPOCH_STAYS_OPEN("M7", "mirror's own epoch ends at its log end"),
 
     /** A link copies from a source that cannot tell its log start. Without it an outage of the source's store stops the copy. */
     COPY_NEEDS_NO_SOURCE_START("M8", "copy waits for the source's log start"),

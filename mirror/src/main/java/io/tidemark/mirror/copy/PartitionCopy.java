@@ -43,8 +43,8 @@ final class PartitionCopy {
     private static final int HIGHEST_SOURCE_EPOCH = 2_000_000_000;
 
     /**
-     * The leader epoch stays further than this above the source's. A leader takes a question about its own epoch for one about its log end,
-     * so no consumer may bring that epoch from the source, also not to a leader that was deposed some elections ago.
+     * The leader epoch stays further than this above the source's. A consumer ignores a leader whose epoch is below that of its position,
+     * and the source may hold elections before the link hears of them.
      */
     static final int EPOCH_MARGIN = 16;
 

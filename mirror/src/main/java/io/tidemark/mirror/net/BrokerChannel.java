@@ -1,5 +1,6 @@
 package io.tidemark.mirror.net;
 
+import io.tidemark.model.internal.Links;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * where a method says otherwise.
  */
 final class BrokerChannel extends ChannelInboundHandlerAdapter {
-    private static final String CLIENT_ID = "tidemark-mirror";
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final Duration LOGIN_STEP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -250,7 +250,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
         ByteBuf frame;
         try {
             frame = Unpooled.wrappedBuffer(
-                    call.write(correlationId + 1, CLIENT_ID).toArray(ByteBuffer[]::new));
+                    call.write(correlationId + 1, Links.CLIENT_ID).toArray(ByteBuffer[]::new));
         } catch (RuntimeException e) {
             // The caller's mistake, not the source's.
             call.response().completeExceptionally(e);

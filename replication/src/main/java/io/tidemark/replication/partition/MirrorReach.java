@@ -62,13 +62,13 @@ final class MirrorReach {
 
     /**
      * An epoch that the log has not ended has no end until the source has named one: a consumer may have read more of it there, or from a
-     * later leader here, and a copied epoch does not fence this one. The leader's own epoch still gives the log end, by which a cut-over goes.
+     * later leader here, and a copied epoch does not fence this one. That includes the leader's own epoch, which the source can reach at any time.
      */
     OffsetLookup extend(Published now, int epoch, OffsetLookup inLog) {
         LogEnd end = log.end();
         int leaderEpoch = now.view().leaderEpoch();
         if (epoch < Math.max(0, end.lastEpoch())
-                || epoch == leaderEpoch
+                || (epoch == leaderEpoch && !rules.keeps(SafetyRule.OWN_EPOCH_STAYS_OPEN))
                 || !mayGrowTo(now, end.offset() + 1)
                 || !rules.keeps(SafetyRule.COPIED_EPOCH_STAYS_OPEN)) {
             return inLog;

@@ -1,5 +1,6 @@
 package io.tidemark.server.api;
 
+import io.tidemark.model.internal.Links;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
@@ -102,8 +103,12 @@ public final class OffsetsApi {
         if (caller.refusal(Access.Operation.DESCRIBE, partition.topic()).isPresent()) {
             return refused(ErrorCode.AUTHORIZATION_FAILED);
         }
-        return clientLeaderEpoch < -1
-                ? refused(ErrorCode.INVALID_REQUEST)
+        if (clientLeaderEpoch < -1) {
+            return refused(ErrorCode.INVALID_REQUEST);
+        }
+        // A cut-over asks like this for the log end. A consumer of a mirror means the source's epoch of that number.
+        return epoch == clientLeaderEpoch && caller.clientId().equals(Links.CLIENT_ID)
+                ? epochs.logEndIn(partition, epoch)
                 : epochs.endOf(partition, epoch, clientLeaderEpoch);
     }
 

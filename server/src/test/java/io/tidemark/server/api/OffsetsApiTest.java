@@ -21,6 +21,29 @@ final class OffsetsApiTest {
                     .toList()),
             (partition, epoch, known) -> new OffsetLookup.Found(epoch, known));
 
+    // The client id is spelled out, since the links of released brokers send it.
+    @Test
+    void shouldGiveOnlyALinkTheLogEndForAMirrorsOwnEpoch() {
+        OffsetLookup open = new OffsetLookup.Found(Long.MAX_VALUE, 7);
+        OffsetLookup logEnd = new OffsetLookup.Found(20, 7);
+        OffsetsApi mirror = new OffsetsApi(null, null, new EpochEndsPort() {
+            @Override
+            public OffsetLookup endOf(TopicPartition partition, int epoch, int clientLeaderEpoch) {
+                return open;
+            }
+
+            @Override
+            public OffsetLookup logEndIn(TopicPartition partition, int leaderEpoch) {
+                return logEnd;
+            }
+        });
+        Caller link = Caller.ANONYMOUS.withClientId("tidemark-mirror");
+
+        assertThat(mirror.endOfEpoch(link, PARTITION, 7, 7)).isEqualTo(logEnd);
+        assertThat(mirror.endOfEpoch(link, PARTITION, 6, 7)).isEqualTo(open);
+        assertThat(mirror.endOfEpoch(Caller.ANONYMOUS, PARTITION, 7, 7)).isEqualTo(open);
+    }
+
     // Fails if: a negative time is taken for the search for the largest timestamp
     @Test
     void shouldSearchForTheLargestTimestampOnlyWhenAskedTo() {

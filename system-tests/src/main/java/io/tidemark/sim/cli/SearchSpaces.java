@@ -198,7 +198,7 @@ final class SearchSpaces {
             case UNCOPIED_SETTING_BLOCKS, UNCOPIED_SETTING_KEEPS_ALL ->
                 kafka.only(OPERATOR).having("link promote-unprotected");
             // These need the finale of a mirror that still copies.
-            case REMOVED_POSITION_FAILS, RESET_AWAITS_CONSUMERS, RESET_MOVES_OWN_OFFSETS, EPOCH_KEEPS_ITS_MARGIN,
+            case REMOVED_POSITION_FAILS, RESET_AWAITS_CONSUMERS, RESET_MOVES_OWN_OFFSETS, EPOCH_KEEPS_ITS_MARGIN, OWN_EPOCH_STAYS_OPEN,
                     COPY_NEEDS_NO_SOURCE_START, PAUSE_RECHECKS_TOPIC_ID ->
                 kafka.steps(0).only().having("mirror-of kafka-2.8");
             default -> MIRRORS;

@@ -1,5 +1,6 @@
 package io.tidemark.sim.mirror;
 
+import io.tidemark.model.internal.Links;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.kafka.wire.Api;
@@ -52,18 +53,29 @@ final class ClusterPeer implements KafkaPeer {
     private static final int FIRST_HOST = 20;
 
     private final SimHost host;
+    private final String clientId;
     private @Nullable Listener listener;
 
     private record Listener(SimProcess process, List<Route<?, ?>> routes) {}
 
-    private ClusterPeer(SimHost host) {
+    private ClusterPeer(SimHost host, String clientId) {
         this.host = host;
+        this.clientId = clientId;
     }
 
-    /** A network that leads to the brokers of that cluster. */
+    /** A network that leads consumers to the brokers of that cluster. */
     static KafkaNetwork networkTo(SimCluster cluster, SimWorld world) {
+        return network(cluster, world, "sim");
+    }
+
+    /** The same for a link. */
+    static KafkaNetwork linkTo(SimCluster cluster, SimWorld world) {
+        return network(cluster, world, Links.CLIENT_ID);
+    }
+
+    private static KafkaNetwork network(SimCluster cluster, SimWorld world, String clientId) {
         KafkaNetwork network = new KafkaNetwork(world);
-        cluster.hosts().values().forEach(host -> network.add(new ClusterPeer(host)));
+        cluster.hosts().values().forEach(host -> network.add(new ClusterPeer(host, clientId)));
         return network;
     }
 
@@ -100,7 +112,7 @@ final class ClusterPeer implements KafkaPeer {
                 .filter(each -> each.api().equals(api))
                 .findFirst()
                 .orElseThrow();
-        route.handler().handle(request, new Call<>(version, connection, reply));
+        route.handler().handle(request, new Call<>(version, clientId, connection, reply));
     }
 
     private List<Route<?, ?>> routes(SimProcess process) {
@@ -126,16 +138,11 @@ final class ClusterPeer implements KafkaPeer {
         return listener.routes;
     }
 
-    private record Call<R>(int version, ConnectionState connectionState, Consumer<@Nullable R> reply)
+    private record Call<R>(int version, String clientId, ConnectionState connectionState, Consumer<@Nullable R> reply)
             implements Exchange<R> {
         @Override
         public Caller caller() {
-            return Caller.ANONYMOUS;
-        }
-
-        @Override
-        public String clientId() {
-            return "sim";
+            return Caller.ANONYMOUS.withClientId(clientId);
         }
 
         @Override

@@ -59,16 +59,20 @@ final class LinkFinale {
         }
     }
 
-    /** The source reaches the mirror's leader epoch. A consumer then brings a position of the next one, which the link has not seen. */
+    /** The source reaches the mirror's leader epoch twice. The second time a consumer brings a position of it before the link has seen it. */
     private void bringNextEpoch() {
         int epoch = leader().view().leaderEpoch();
         source.beginEpoch(epoch);
         write();
         settle();
         Runnable reconnect = source.network().cut();
-        source.beginEpoch(epoch + 1);
+        int raised = leader().view().leaderEpoch();
+        source.beginEpoch(Math.max(raised, epoch + 2));
         long position = write();
-        OffsetLookup end = leader().consumerReads().reachOfEpoch(epoch + 1, -1);
+        if (raised < epoch + 2) {
+            new ReadChecks(log).onFall(position, "has an epoch above the leader's after two elections at the source");
+        }
+        OffsetLookup end = leader().consumerReads().reachOfEpoch(raised, raised);
         if (!(end instanceof OffsetLookup.Found found && found.offset() >= position)) {
             new ReadChecks(log).onFall(position, "has the source's latest epoch, and is told " + end);
         }

@@ -102,7 +102,7 @@ public final class MirrorWorkload {
         connect(second, clients);
         return new ClusterSource(
                 second,
-                ClusterPeer.networkTo(second, there.part("link")),
+                ClusterPeer.linkTo(second, there.part("link")),
                 new ClusterWrites(second, isCompacted, counts),
                 isCompacted);
     }

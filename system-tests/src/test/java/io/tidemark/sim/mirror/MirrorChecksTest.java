@@ -27,7 +27,8 @@ final class MirrorChecksTest {
     // Fails if: LinkFinale leaves out that step
     @ParameterizedTest
     @CsvSource({
-        "EPOCH_KEEPS_ITS_MARGIN, has the source's latest epoch",
+        "EPOCH_KEEPS_ITS_MARGIN, has an epoch above the leader's",
+        "OWN_EPOCH_STAYS_OPEN, has the source's latest epoch",
         "RESET_AWAITS_CONSUMERS, a running consumer gets NONE",
         "REMOVED_POSITION_FAILS, a consumer that comes before the copy gets NONE",
         "RESET_MOVES_OWN_OFFSETS, a group resumes at 7 after a reset to 6",
