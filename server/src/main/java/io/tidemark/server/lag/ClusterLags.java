@@ -1,5 +1,7 @@
 package io.tidemark.server.lag;
 
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -38,11 +40,8 @@ public final class ClusterLags {
         loop.execute(() -> new Round(callback).start(positions));
     }
 
-    boolean isMirror(TopicPartition partition) {
-        return view.get()
-                .partition(partition)
-                .filter(state -> state.mirror().isMirror())
-                .isPresent();
+    MirrorState mirror(TopicPartition partition) {
+        return view.get().partition(partition).map(PartitionState::mirror).orElse(MirrorState.NONE);
     }
 
     /** Confined to the loop. */

@@ -14,6 +14,7 @@ public final class LagSampler {
     private final ClusterLags lags;
     private final EventLoop loop;
     private final Clock clock;
+    private final OffsetsBeyondEnd beyondEnd = new OffsetsBeyondEnd();
     private volatile LagSample latest = LagSample.NONE;
     private volatile List<Finding> findings = List.of();
 
@@ -36,7 +37,7 @@ public final class LagSampler {
         return latest;
     }
 
-    /** The offsets that were beyond their partitions' ends at the last sample. */
+    /** The offsets that a sample has found beyond their partitions' ends, and that no commit has replaced. */
     public List<Finding> findings() {
         return findings;
     }
@@ -47,7 +48,7 @@ public final class LagSampler {
                 .toList();
         lags.measure(positions, found -> {
             latest = LagSample.of(clock.wallMs(), interval, groups, found);
-            findings = OffsetsBeyondEnd.find(groups, found, lags::isMirror);
+            findings = beyondEnd.find(groups, found, lags::mirror);
             start(interval);
         });
     }

@@ -1,5 +1,10 @@
 package io.tidemark.server.lag;
 
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.model.MirrorState;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import java.util.HashMap;
 import io.tidemark.groups.GroupCoordinator.Summary;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
@@ -10,29 +15,57 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
-/** Finds the committed offsets that have outlived their records. Such a group can skip what is written there next. Pure. */
+/**
+ * Finds the committed offsets that have outlived their records. Such a group can skip what is written there next, so an offset stays
+ * reported when its partition has grown past it, until the group commits again. Not thread-safe.
+ */
 final class OffsetsBeyondEnd {
-    private OffsetsBeyondEnd() {}
+    /** One entry for each of the last findings. */
+    private Map<Key, Sighting> sightings = new HashMap<>();
+
+    private record Key(String group, Position position) {}
 
     /**
-     * @param lags of every position, measured after the offsets were read
-     * @param isMirror a position in a mirror may wait for records that are not copied yet
+     * @param commitTimeMs of the last commit that was seen beyond the end
+     * @param end the lowest that was seen below it: the group has read no record from there on
      */
-    static List<Finding> find(
-            SortedMap<String, Summary> groups, Map<Position, Lag> lags, Predicate<TopicPartition> isMirror) {
-        List<Finding> found = new ArrayList<>();
+    private record Sighting(long commitTimeMs, long end) {}
+
+    /** @param lags of every position, measured after the offsets were read */
+    List<Finding> find(
+            SortedMap<String, Summary> groups, Map<Position, Lag> lags, Function<TopicPartition, MirrorState> mirrors) {
+        Map<Key, Sighting> next = new LinkedHashMap<>();
         groups.forEach((group, summary) -> {
             for (Position position : Position.of(summary.offsets())) {
-                Lag lag = Objects.requireNonNull(lags.get(position));
-                boolean isBeyond = lag.error() == ErrorCode.NONE && position.offset() > lag.highWatermark();
-                if (isBeyond && !isMirror.test(position.partition()) && found.size() < LagSample.MAX_ROWS) {
-                    found.add(finding(Escapes.shellWord(group), position, lag.highWatermark()));
+                Key key = new Key(group, position);
+                Offset offset = Objects.requireNonNull(summary.offsets().get(position.partition()));
+                Sighting sighting = after(sightings.get(key), offset, Objects.requireNonNull(lags.get(position)));
+                if (sighting != null
+                        && !awaitsCopy(offset, mirrors.apply(position.partition()))
+                        && next.size() < LagSample.MAX_ROWS) {
+                    next.put(key, sighting);
                 }
             }
         });
+        sightings = next;
+        List<Finding> found = new ArrayList<>();
+        next.forEach((key, seen) -> found.add(finding(Escapes.shellWord(key.group()), key.position(), seen.end())));
         return List.copyOf(found);
+    }
+
+    private static @Nullable Sighting after(@Nullable Sighting last, Offset offset, Lag lag) {
+        if (lag.error() == ErrorCode.NONE && offset.offset() > lag.highWatermark()) {
+            long end = last == null ? lag.highWatermark() : Math.min(last.end(), lag.highWatermark());
+            return new Sighting(offset.commitTimeMs(), end);
+        }
+        return last != null && last.commitTimeMs() == offset.commitTimeMs() ? last : null;
+    }
+
+    /** An own offset among those that a reset has removed does not: its coordinator has missed the reset. */
+    private static boolean awaitsCopy(Offset offset, MirrorState mirror) {
+        return mirror.isMirror() && (offset.isCopied() || offset.offset() > mirror.removedBelow());
     }
 
     private static Finding finding(String group, Position position, long end) {
@@ -42,7 +75,7 @@ final class OffsetsBeyondEnd {
                 Finding.Kind.OFFSET_BEYOND_END,
                 partition,
                 "group " + group + " has committed offset " + position.offset() + " of " + partition
-                        + ", which ends at " + end + ", so it may skip new records; stop its consumers and run:"
+                        + ", which was seen to end at " + end + ", so it may skip new records; stop its consumers and run:"
                         + " tidemark group seek " + group + " --topic " + partition + " --to " + end
                         + " (or an earlier offset, if records were written since the loss)");
     }

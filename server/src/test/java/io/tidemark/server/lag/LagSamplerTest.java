@@ -1,5 +1,7 @@
 package io.tidemark.server.lag;
 
+import java.util.UUID;
+import io.tidemark.model.MirrorState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.testkit.ManualClock;
@@ -42,6 +44,7 @@ final class LagSamplerTest {
     private final SortedMap<String, Summary> groups = new TreeMap<>();
     private final List<String> requests = new ArrayList<>();
     private final List<Runnable> lateResponses = new ArrayList<>();
+    private final OffsetsBeyondEnd beyondEnd = new OffsetsBeyondEnd();
     private boolean secondHangs;
     private final LagSampler sampler =
             new LagSampler(coordinator(), new ClusterLags(metadata::view, this::measure, loop), loop, clock);
@@ -169,14 +172,43 @@ final class LagSamplerTest {
     }
 
     @Test
-    void shouldNotReportAPositionThatWaitsInAMirror() {
-        group("g", -1, -1);
-        Map<Position, Lag> lags = new HashMap<>();
-        Position.of(groups.get("g").offsets()).forEach(each -> lags.put(each, new Lag(ErrorCode.NONE, 0, END, 0, 0)));
+    void shouldReportInAMirrorOnlyOwnOffsetsThatAResetHasRemoved() {
+        group("g", -6, -5);
+        commit(2, new Offset(END + 5, -1, "", 0, States.TOPIC_ID, "old"));
+        MirrorState mirror = MirrorState.copying("old", new UUID(1, 1), 0);
 
-        assertThat(OffsetsBeyondEnd.find(groups, lags, partition -> partition.partition() == 0))
+        assertThat(findingsAt(END, mirror)).isEmpty();
+        assertThat(findingsAt(END, mirror.truncatedFrom(END + 5)))
                 .extracting(Finding::subject)
                 .containsExactly("orders/1");
+    }
+
+    // Fails if: the advice follows the growing end, or the warning ends just when the skipping begins
+    @Test
+    void shouldAdviseTheLowestEndUntilTheGroupCommitsAgain() {
+        group("g", -20);
+
+        for (long end : new long[] {END, END + 5, Lag.UNKNOWN, END + 30}) {
+            assertThat(findingsAt(end, MirrorState.NONE))
+                    .singleElement()
+                    .satisfies(finding -> assertThat(finding.text()).contains("--to 10000 "));
+        }
+
+        commit(0, new Offset(END + 20, -1, "", 1, States.TOPIC_ID));
+        assertThat(findingsAt(END + 30, MirrorState.NONE)).isEmpty();
+    }
+
+    private void commit(int partition, Offset offset) {
+        groups.get("g").offsets().put(new TopicPartition("orders", partition), offset);
+    }
+
+    private List<Finding> findingsAt(long end, MirrorState mirror) {
+        Lag lag = end == Lag.UNKNOWN
+                ? Lag.unknown(ErrorCode.LEADER_NOT_AVAILABLE)
+                : new Lag(ErrorCode.NONE, 0, end, 0, 0);
+        Map<Position, Lag> lags = new HashMap<>();
+        Position.of(groups.get("g").offsets()).forEach(each -> lags.put(each, lag));
+        return beyondEnd.find(groups, lags, partition -> mirror);
     }
 
     private List<String> nextSeries() {
