@@ -118,6 +118,34 @@ final class GapTest {
         assertThat(one.status().reason()).endsWith("trim the partition to offset 30");
     }
 
+    // A replica also enters a generation like this after a release that stores no bound has evicted in it.
+    @Test
+    void shouldNotExplainALossWithAStartThatTheTierHasPassed() {
+        Stream.of(one, two).forEach(each -> each.become(state(1, 0, -1, 1).withTier(TierState.NONE)));
+        one.produce(10);
+        two.copy(one, 10);
+        one.become(state(1, 1, -1, 1));
+        rig.settle();
+        Map<String, byte[]> earlier = new TreeMap<>(rig.bucket.objects());
+        two.become(state(1, 1, -1, 1).withTier(TierState.NONE));
+        one.produce(20);
+        two.copy(one, 30);
+        two.log().advanceStartOffset(25);
+        Stream.of(one, two).forEach(each -> each.become(state(1, 2, -1, 1)));
+        two.log().recordStartOffset();
+        rig.settle();
+        two.copy(one, 30);
+        two.log().recordStartOffset();
+
+        one.failing = call -> true;
+        rig.bucket.objects().clear();
+        rig.bucket.objects().putAll(earlier);
+        restart(two, state(2, 3, -1, 2));
+
+        assertThat(two.status().state()).isEqualTo(State.STUCK);
+        assertThat(rig.head().startOffset()).isZero();
+    }
+
     private void tierTenAndFail() {
         Stream.of(one, two).forEach(each -> each.become(state(1, 0, -1, 1)));
         one.produce(10);

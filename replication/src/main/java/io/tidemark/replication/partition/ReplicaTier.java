@@ -416,6 +416,10 @@ public final class ReplicaTier {
 
     private void know(Known next) {
         known = next;
+        if (next.tierEnd() >= deleted().offset()) {
+            // The tier has what this log lacks, so a later gap there is a loss.
+            log.deletions().deletedBound(deleted().atMost(next.logStart()));
+        }
         log.tiering().evictBelow(isAllLocal(next.range()) ? LogTiering.EMPTY_TIER : next.tierEnd());
     }
 }
