@@ -152,11 +152,9 @@ record Transitions(
         if (request.protocol() == TxnProtocol.V1 || !(txn.isHeldBy(sender) || isInterrupted)) {
             return repeatedEnd(request, txn);
         } else if (request.commit()) {
-            return fail(
-                    INVALID_TXN_STATE,
-                    isInterrupted
-                            ? "the transaction timed out, and was aborted"
-                            : "the producer has no open transaction");
+            return isInterrupted
+                    ? respond(Failed.TIMED_OUT_COMMIT)
+                    : fail(INVALID_TXN_STATE, "the producer has no open transaction");
         }
         // One of the producer's writes may still be in flight, so the new epoch fences it.
         return txn.isPrepared() ? WAIT : prepare(request, sender, txn);

@@ -13,6 +13,10 @@ public sealed interface TxnResponse {
         public static final Failed FORGOTTEN_COMMIT = new Failed(
                 ErrorCode.UNKNOWN_SERVER_ERROR,
                 "the producer's epoch was replaced, and the coordinator no longer knows whether its transaction committed");
+
+        /** For a commit of version 2 whose transaction the coordinator has aborted. No copy of it has succeeded. */
+        public static final Failed TIMED_OUT_COMMIT =
+                new Failed(ErrorCode.INVALID_TXN_STATE, "the transaction timed out, and was aborted");
     }
 
     /** The broker that coordinates the id, as far as this broker knows. */

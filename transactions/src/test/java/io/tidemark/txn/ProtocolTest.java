@@ -260,6 +260,7 @@ final class ProtocolTest {
     void shouldLetAProducerOfVersion2RecoverFromATimeoutByAborting() {
         broker.add(first, V2, 0);
         broker.advance(TIMEOUT_MS);
+        assertThat(broker.end(first, V2, true)).containsExactly(TxnResponse.Failed.TIMED_OUT_COMMIT);
 
         ProducerIdAndEpoch next = granted(broker.end(first, V2, false));
         assertThat(granted(broker.end(first, V2, false))).isEqualTo(next);

@@ -35,10 +35,13 @@ public final class TxnErrors {
     /**
      * A commit whose outcome is forgotten gets PRODUCER_FENCED, as from Kafka. It is the code on which Flink goes on when it restores an old
      * savepoint; on UNKNOWN_SERVER_ERROR its job would fail at each start.
+     *
+     * <p>So does a commit after the timeout. Kafka Streams then rebalances, while INVALID_TXN_STATE would end its thread (KAFKA-20785).
      */
     static KafkaError ofEnd(TxnResponse response, int version) {
-        boolean isForgotten = response.equals(TxnResponse.Failed.FORGOTTEN_COMMIT);
-        return ofAddOrEnd(isForgotten ? ErrorCode.PRODUCER_FENCED : TxnResults.error(response), version);
+        boolean isFenced = response.equals(TxnResponse.Failed.FORGOTTEN_COMMIT)
+                || response.equals(TxnResponse.Failed.TIMED_OUT_COMMIT);
+        return ofAddOrEnd(isFenced ? ErrorCode.PRODUCER_FENCED : TxnResults.error(response), version);
     }
 
     static KafkaError ofAddOffsets(ErrorCode error, int version) {

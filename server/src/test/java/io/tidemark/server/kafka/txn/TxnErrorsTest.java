@@ -65,6 +65,13 @@ final class TxnErrorsTest {
                 .isEqualTo(KafkaError.UNKNOWN_SERVER_ERROR);
     }
 
+    @Test
+    void shouldFenceACommitAfterItsTimeout() {
+        assertThat(TxnErrors.ofEnd(Failed.TIMED_OUT_COMMIT, 5)).isEqualTo(KafkaError.PRODUCER_FENCED);
+        assertThat(TxnErrors.ofEnd(new Failed(ErrorCode.INVALID_TXN_STATE, "nothing is open"), 5))
+                .isEqualTo(KafkaError.INVALID_TXN_STATE);
+    }
+
     /** After FORMAT_TOO_OLD the client repeats FindCoordinator, which ends it with the remedy. */
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
