@@ -127,7 +127,14 @@ public final class LeaderLags {
                 end.offset(),
                 records,
                 records == 0 ? 0 : Lag.UNKNOWN,
-                copiedEnd(replica, end.offset()));
+                copiedEnd(replica, end.offset()),
+                epochEnd(replica, position.leaderEpoch()));
+    }
+
+    private static long epochEnd(Partition replica, int epoch) {
+        return epoch >= 0 && replica.consumerReads().endOfEpoch(epoch, -1) instanceof OffsetLookup.Found found
+                ? found.offset()
+                : Lag.UNKNOWN;
     }
 
     /** The state is read after the high watermark, so that no own record counts as a copy. */

@@ -41,7 +41,8 @@ final class OffsetsBeyondEnd {
             for (Position position : Position.of(summary.offsets())) {
                 Key key = new Key(group, position);
                 Offset offset = Objects.requireNonNull(summary.offsets().get(position.partition()));
-                Sighting sighting = after(sightings.get(key), offset, Objects.requireNonNull(lags.get(position)));
+                long end = end(Objects.requireNonNull(lags.get(position)), summary);
+                Sighting sighting = after(sightings.get(key), offset, end);
                 if (sighting != null
                         && !awaitsCopy(offset, mirrors.apply(position.partition()))
                         && next.size() < LagSample.MAX_ROWS) {
@@ -55,10 +56,22 @@ final class OffsetsBeyondEnd {
         return List.copyOf(found);
     }
 
-    private static @Nullable Sighting after(@Nullable Sighting last, Offset offset, Lag lag) {
-        if (lag.error() == ErrorCode.NONE && offset.offset() > lag.highWatermark()) {
-            long end = last == null ? lag.highWatermark() : Math.min(last.end(), lag.highWatermark());
-            return new Sighting(offset.commitTimeMs(), end);
+    /**
+     * The end of the committed epoch also shows a loss that new records have covered. It counts only for a stopped group, since a client
+     * may go on committing the epoch that it started with.
+     */
+    private static long end(Lag lag, Summary group) {
+        if (lag.error() != ErrorCode.NONE) {
+            return Long.MAX_VALUE;
+        }
+        return group.members() == 0 && lag.epochEnd() != Lag.UNKNOWN
+                ? Math.min(lag.epochEnd(), lag.highWatermark())
+                : lag.highWatermark();
+    }
+
+    private static @Nullable Sighting after(@Nullable Sighting last, Offset offset, long end) {
+        if (offset.offset() > end) {
+            return new Sighting(offset.commitTimeMs(), last == null ? end : Math.min(last.end(), end));
         }
         return last != null && last.commitTimeMs() == offset.commitTimeMs() ? last : null;
     }
@@ -75,7 +88,7 @@ final class OffsetsBeyondEnd {
                 Finding.Kind.OFFSET_BEYOND_END,
                 partition,
                 "group " + group + " has committed offset " + position.offset() + " of " + partition
-                        + ", which was seen to end at " + end + ", so it may skip new records; stop its consumers and run:"
+                        + ", which ended at " + end + ", so it may skip new records; stop its consumers and run:"
                         + " tidemark group seek " + group + " --topic " + partition + " --to " + end
                         + " (or an earlier offset, if records were written since the loss)");
     }

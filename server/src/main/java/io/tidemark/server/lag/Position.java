@@ -6,8 +6,16 @@ import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The next offset that a group reads in a partition. */
-public record Position(TopicPartition partition, TopicId topicId, long offset) {
+/**
+ * The next offset that a group reads in a partition.
+ *
+ * @param leaderEpoch of the last record that it has read; -1 if unknown
+ */
+public record Position(TopicPartition partition, TopicId topicId, long offset, int leaderEpoch) {
+    public Position(TopicPartition partition, TopicId topicId, long offset) {
+        this(partition, topicId, offset, -1);
+    }
+
     /** The positions of a group's committed offsets. Kafka's clients commit a negative offset to mean none. */
     public static List<Position> of(SortedMap<TopicPartition, Offset> offsets) {
         return offsets.entrySet().stream()
@@ -15,7 +23,8 @@ public record Position(TopicPartition partition, TopicId topicId, long offset) {
                 .map(each -> new Position(
                         each.getKey(),
                         each.getValue().topicId(),
-                        each.getValue().offset()))
+                        each.getValue().offset(),
+                        each.getValue().leaderEpoch()))
                 .toList();
     }
 }

@@ -198,6 +198,20 @@ final class LagSamplerTest {
         assertThat(findingsAt(END + 30, MirrorState.NONE)).isEmpty();
     }
 
+    @Test
+    void shouldFindALossThatNewRecordsHaveCoveredByTheEpochOfAStoppedGroup() {
+        group("g", 10, 9);
+        Lag covered = new Lag(ErrorCode.NONE, 0, END, 0, 0, Lag.UNKNOWN, END - 10);
+        assertThat(findings(covered, MirrorState.NONE)).isEmpty();
+
+        groups.put("g", new Summary(GroupState.EMPTY, 0, groups.get("g").offsets(), new TreeMap<>()));
+
+        assertThat(findingsAt(END, MirrorState.NONE)).isEmpty();
+        assertThat(findings(covered, MirrorState.NONE))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.text()).contains("orders/1 --to 9990 "));
+    }
+
     private void commit(int partition, Offset offset) {
         groups.get("g").offsets().put(new TopicPartition("orders", partition), offset);
     }
@@ -206,6 +220,10 @@ final class LagSamplerTest {
         Lag lag = end == Lag.UNKNOWN
                 ? Lag.unknown(ErrorCode.LEADER_NOT_AVAILABLE)
                 : new Lag(ErrorCode.NONE, 0, end, 0, 0);
+        return findings(lag, mirror);
+    }
+
+    private List<Finding> findings(Lag lag, MirrorState mirror) {
         Map<Position, Lag> lags = new HashMap<>();
         Position.of(groups.get("g").offsets()).forEach(each -> lags.put(each, lag));
         return beyondEnd.find(groups, lags, partition -> mirror);

@@ -1,5 +1,6 @@
 package io.tidemark.server.lag;
 
+import io.tidemark.server.api.mapping.LagMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.LogConfig;
@@ -183,6 +184,19 @@ final class LeaderLagsTest {
 
         assertThat(measure(0)).containsExactly(Lag.unknown(ErrorCode.THROTTLED));
         assertThat(measure(0)).containsExactly(lag(1, 900));
+    }
+
+    @Test
+    void shouldSayWhereTheCommittedEpochEnds() {
+        lead(batch(Codec.NONE, 0, 900, 800));
+        List<Position> sent = List.of(
+                new Position(NAME, States.TOPIC_ID, 5, 0),
+                new Position(NAME, States.TOPIC_ID, 5, 9),
+                new Position(NAME, States.TOPIC_ID, 5));
+
+        assertThat(measure(LagMapper.positions(LagMapper.toWire(sent, Duration.ZERO))))
+                .extracting(Lag::epochEnd)
+                .containsExactly(2L, Lag.UNKNOWN, Lag.UNKNOWN);
     }
 
     private void lead(ByteBuffer... batches) {

@@ -21,7 +21,8 @@ public final class LagMapper {
         positions.forEach(each -> request.addPositionsBuilder()
                 .setPartition(AdminMapper.toWire(each.partition()))
                 .setTopicId(each.topicId().toString())
-                .setOffset(each.offset()));
+                .setOffset(each.offset())
+                .setLeaderEpoch(each.leaderEpoch()));
         return request.build();
     }
 
@@ -32,7 +33,8 @@ public final class LagMapper {
         }
         return request.getPositionsList().stream()
                 .map(each -> new Position(
-                        AdminMapper.fromWire(each.getPartition()), TopicId.parse(each.getTopicId()), each.getOffset()))
+                        AdminMapper.fromWire(each.getPartition()), TopicId.parse(each.getTopicId()), each.getOffset(),
+                        each.hasLeaderEpoch() ? each.getLeaderEpoch() : -1))
                 .toList();
     }
 
@@ -52,17 +54,19 @@ public final class LagMapper {
         return IntStream.range(0, response.getLagsCount())
                 .mapToObj(i -> fromWire(
                         response.getLags(i),
-                        i < response.getCopiedEndsCount() ? response.getCopiedEnds(i) : Lag.UNKNOWN))
+                        i < response.getCopiedEndsCount() ? response.getCopiedEnds(i) : Lag.UNKNOWN,
+                        i < response.getEpochEndsCount() ? response.getEpochEnds(i) : Lag.UNKNOWN))
                 .toList();
     }
 
-    private static Lag fromWire(PartitionLag lag, long copiedEnd) {
+    private static Lag fromWire(PartitionLag lag, long copiedEnd, long epochEnd) {
         return new Lag(
                 ErrorCodes.fromWire(lag.getError()),
                 lag.getLogStartOffset(),
                 lag.getHighWatermark(),
                 lag.getLagRecords(),
                 lag.getLagMs(),
-                copiedEnd);
+                copiedEnd,
+                epochEnd);
     }
 }

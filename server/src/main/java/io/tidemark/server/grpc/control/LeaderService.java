@@ -106,6 +106,7 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
             for (int i = 0; i < found.size(); i++) {
                 response.addLags(LagMapper.toWire(positions.get(i), found.get(i)));
                 response.addCopiedEnds(found.get(i).copiedEnd());
+                response.addEpochEnds(found.get(i).epochEnd());
             }
             responder.respond(response.build(), ErrorCode.NONE);
         });
