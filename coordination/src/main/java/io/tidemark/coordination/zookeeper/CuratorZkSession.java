@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import io.tidemark.runtime.Cancellable;
 import io.tidemark.coordination.zookeeper.ZkAnswers.Slot;
 import io.tidemark.coordination.zookeeper.ZkResult.Kind;
 import io.tidemark.runtime.EventLoop;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@code CONNECTED} is told once the chroot is there. Until the first time operations answer {@link
  * Kind#CONNECTION_LOST}; while suspended they wait for the next attempt to connect, which takes at most the session
  * timeout. {@code EXPIRED} is told when ZooKeeper's client says so: the server ended the session, or the client has not
- * heard from any server for 4/3 of the session timeout. In the second case a server that comes back may still hold the old
+ * heard from any server for 4/3 of the session timeout, or none has taken the session back for twice that timeout. In the last two cases a server that comes back may still hold the old
  * session for a while, and its nodes stand beside the new session.
  */
 public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
@@ -40,6 +41,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     private final ZkAnswers answers = new ZkAnswers();
     private final List<Consumer<State>> listeners = new ArrayList<>();
     private @Nullable ZooKeeper current;
+    private @Nullable Cancellable giveUp;
     private State state = State.SUSPENDED;
     private boolean chrootReady;
     private boolean closed;
@@ -188,6 +190,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
         onLoop(() -> {
             if (!closed) {
                 closed = true;
+                cancelGiveUp();
                 handles.close();
                 loop.execute(() -> answers.failAll(Kind.CONNECTION_LOST));
             }
@@ -215,11 +218,36 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
 
     private void onKeeperState(ZooKeeper handle, KeeperState keeperState, long id) {
         switch (keeperState) {
-            case SyncConnected -> onConnected(handle, id);
-            case Disconnected -> tell(State.SUSPENDED);
+            case SyncConnected -> {
+                cancelGiveUp();
+                onConnected(handle, id);
+            }
+            case Disconnected -> onDisconnected(handle, id);
             case Expired -> onExpired();
             case AuthFailed -> LOG.error("ZooKeeper at {} refuses the configured authentication", settings.servers());
             default -> LOG.debug("ZooKeeper client is {}", keeperState);
+        }
+    }
+
+    /**
+     * A server that was restored from a backup closes each connection of a client that has seen a later transaction. The client counts that
+     * as hearing from it, and would try for ever. A new handle has seen none.
+     */
+    private void onDisconnected(ZooKeeper handle, long id) {
+        tell(State.SUSPENDED);
+        if (id != 0 && giveUp == null) {
+            long timeoutMs = Math.max(settings.sessionTimeout().toMillis(), handle.getSessionTimeout());
+            giveUp = loop.schedule(Duration.ofMillis(2 * timeoutMs), () -> {
+                LOG.warn("no server of ZooKeeper has taken session 0x{} back; opening a new one", Long.toHexString(id));
+                handle.getTestable().injectSessionExpiration();
+            });
+        }
+    }
+
+    private void cancelGiveUp() {
+        if (giveUp != null) {
+            giveUp.cancel();
+            giveUp = null;
         }
     }
 
@@ -265,6 +293,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     }
 
     private void onExpired() {
+        cancelGiveUp();
         answers.failAll(Kind.SESSION_EXPIRED);
         LOG.warn("ZooKeeper session 0x{} expired", Long.toHexString(sessionId));
         tell(State.EXPIRED);

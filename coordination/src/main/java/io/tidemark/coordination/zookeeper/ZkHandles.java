@@ -18,7 +18,7 @@ import org.apache.zookeeper.ZooKeeper;
  *
  * <p>Curator's higher layers are left out on purpose. Its background operations are queued and sent again by its own
  * policy, which breaks the order of calls, and its LOST state and its connection timeout are timers beside the client's.
- * Here nothing but the client's own {@code Expired} ends a session, and each handle keeps order and answers by itself.
+ * Here a session ends only with its handle's {@code Expired}, and each handle keeps order and answers by itself.
  */
 final class ZkHandles {
     private final ZkSettings settings;

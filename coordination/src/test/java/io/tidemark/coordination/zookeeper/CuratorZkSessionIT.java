@@ -125,6 +125,21 @@ final class CuratorZkSessionIT {
         assertThat(stat.value().ephemeralOwner()).isEqualTo(session.sessionId());
     }
 
+    // Fails if: CuratorZkSession leaves it to the client to give a session up
+    @Test
+    void shouldComeBackWithANewSessionIfTheServerHasGoneBackInTime() throws Exception {
+        CuratorZkSession session = connected(open("", "", Duration.ofSeconds(3)));
+        long id = session.sessionId();
+        created(session, "/later", "", CreateMode.PERSISTENT);
+
+        int port = server.port();
+        server.close();
+        server = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(dir.resolve("backup"), port), () -> {});
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> session.sessionId() != id);
+        created(session, "/later", "", CreateMode.PERSISTENT);
+    }
+
     @Test
     void shouldSayExpiredOnceAndComeBackWithANewSession() throws Exception {
         // given
