@@ -68,6 +68,10 @@ public record Finding(Kind kind, String subject, String text) {
         /** A group's committed offset lies beyond the end of its partition. */
         OFFSET_BEYOND_END,
         /** A replica has batches that cannot be read. */
-        LOG_CORRUPT
+        LOG_CORRUPT,
+        /** Retention and compaction are paused, as after a restore of ZooKeeper. */
+        CLEANUP_PAUSED,
+        /** Retention and compaction have been paused for more than a day. */
+        CLEANUP_OVERDUE
     }
 }

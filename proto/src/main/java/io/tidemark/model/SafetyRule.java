@@ -191,6 +191,9 @@ public enum SafetyRule {
     /** That record does not outrank later commits. Without it a stale broker that led for a moment truncates the others. */
     INHERITED_COMMIT_YIELDS("I23", "log ranked by an epoch without a write"),
 
+    /** A restore pauses retention and compaction. Without it the backup's settings delete what later ones have kept. */
+    RESTORE_PAUSES_CLEANUP("I23", "backup's retention applies at once"),
+
     /**
      * A leader that is registered but cannot serve is replaced. Without it nothing is lost, but its partitions take no write for as
      * long as its process lives.

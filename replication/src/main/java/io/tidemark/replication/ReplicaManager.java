@@ -1,5 +1,9 @@
 package io.tidemark.replication;
 
+import io.tidemark.core.config.CompactionConfig;
+import io.tidemark.model.TopicNames;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.core.config.KeepEverything;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.Log;
@@ -225,7 +229,7 @@ public final class ReplicaManager {
         delete(update.deletedTopics());
         SortedSet<TopicPartition> named = new TreeSet<>();
         for (TopicState topic : update.topics()) {
-            LogConfig config = configOf(topic);
+            LogConfig config = configOf(topic, update.policy());
             topic.partitions().values().stream()
                     .filter(state -> state.isReplica(local.id()))
                     .forEach(state -> guarded(state.partition(), () -> claim(state, config)));
@@ -366,8 +370,13 @@ public final class ReplicaManager {
     }
 
     /** All partitions of a topic are mirrors or none is, and the update that changes that names them all. */
-    private LogConfig configOf(TopicState topic) {
+    private LogConfig configOf(TopicState topic, BrokerPolicy policy) {
         LogConfig config = storage.configs().apply(topic.configs());
+        if (CleanupPause.isIn(policy) && !TopicNames.isInternal(topic.name())) {
+            // The cleanup policy stays, since it also says whether the log may have gaps.
+            return config.withoutRetention()
+                    .with(config.compaction().withLags(CompactionConfig.FOREVER, CompactionConfig.FOREVER));
+        }
         return topic.partitions().values().stream()
                         .anyMatch(state -> state.mirror().isMirror())
                 ? config.withoutRetention()

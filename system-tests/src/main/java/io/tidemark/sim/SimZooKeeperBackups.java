@@ -1,5 +1,7 @@
 package io.tidemark.sim;
 
+import java.util.ArrayList;
+import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.zookeeper.RestoreNodes;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
@@ -21,12 +23,14 @@ public final class SimZooKeeperBackups {
 
     private final SimCluster cluster;
     private final RestoreWitnesses witnesses;
+    private final RestoreOperator operator;
     private @Nullable Runnable latest;
     private @Nullable RestoreCheck check;
 
     public SimZooKeeperBackups(SimCluster cluster) {
         this.cluster = cluster;
         this.witnesses = new RestoreWitnesses(cluster);
+        this.operator = new RestoreOperator(cluster);
     }
 
     /** To be told of the plan's faults. */
@@ -59,17 +63,28 @@ public final class SimZooKeeperBackups {
     /** Restores the latest backup, and announces that as {@code zk mark-restored} does. */
     public void restoreAndAnnounce() {
         goBack();
+        announce(List.of());
+    }
+
+    /** The same, as if the clients' topic had had a retention that the operator lifted after the backup. */
+    public void restoreOutdated() {
+        goBack();
+        announce(List.of(operator.outdateRetention()));
+    }
+
+    private void announce(List<ZkOp> edits) {
         cluster.checks().restored(cluster.world().epochFloor());
         ZkTree tree = cluster.zooKeeper().tree();
         long session = tree.openSession();
-        ZkResult<List<ZkStat>> written = tree.multi(
-                session,
+        List<ZkOp> operations = new ArrayList<>(
                 RestoreNodes.announce(
                         ClusterMark.NONE,
                         node(ZkPaths.CONTROLLER_EPOCH),
                         node(ZkPaths.CONTROLLER),
                         node(RestoreNodes.RESTORED),
                         cluster.settings().replica().rules()));
+        operations.addAll(edits);
+        ZkResult<List<ZkStat>> written = tree.multi(session, operations);
         tree.endSession(session);
         if (!written.isOk()) {
             throw new IllegalStateException("the restore was not announced: " + written);
@@ -83,7 +98,15 @@ public final class SimZooKeeperBackups {
         cluster.checks().unannounced(witnesses.disks().keySet());
     }
 
+    /** Whether the operator has repeated the settings, and retention and compaction are not paused. */
+    public boolean isConfirmed() {
+        return operator.isDone();
+    }
+
     private void goBack() {
+        if (check == null) {
+            operator.start();
+        }
         cluster.world().note("restore ZooKeeper from its backup");
         cluster.world().clock().shiftWall(RESTORE_TAKES);
         PartitionState last = cluster.checks().recorded(SimCluster.PARTITION);

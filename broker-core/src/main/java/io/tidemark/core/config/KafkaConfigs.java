@@ -132,7 +132,7 @@ public final class KafkaConfigs {
                 .find(key)
                 .or(() -> BrokerKeys.ALL.find(
                         ListenerKeys.split(key).map(ListenerKeys.Parts::key).orElse(key)))
-                .or(() -> ReplicationThrottle.KEYS.find(key))
+                .or(() -> LiveConfig.WITHOUT_FILE.find(key))
                 .map(KafkaConfigs::type)
                 .orElse(Type.UNKNOWN);
     }

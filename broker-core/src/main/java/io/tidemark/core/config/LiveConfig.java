@@ -1,5 +1,6 @@
 package io.tidemark.core.config;
 
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.core.config.TopicKeys.Setting;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
@@ -20,12 +21,19 @@ import org.jspecify.annotations.Nullable;
  * decision. All other keys are read once, at the start; so is {@code message.max.bytes}, which sizes the listeners.
  */
 public final class LiveConfig {
-    /** The defaults of new topics, which the controller reads. */
+    private static final ConfigKey<Boolean> CLEANUP_PAUSED = ConfigKey.bool(CleanupPause.KEY)
+            .withDefault("false")
+            .doc("Whether retention and compaction leave users' topics alone; a restore of ZooKeeper sets it.");
+
+    /** The keys that a broker's file cannot set. They are listed only where they are set. */
+    static final ConfigDef WITHOUT_FILE = ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED));
+
+    /** What the controller reads or sets. */
     private static final List<ConfigKey<?>> CLUSTER_ONLY =
-            List.of(BrokerKeys.NUM_PARTITIONS, BrokerKeys.DEFAULT_REPLICATION_FACTOR);
+            List.of(BrokerKeys.NUM_PARTITIONS, BrokerKeys.DEFAULT_REPLICATION_FACTOR, CLEANUP_PAUSED);
 
     /** What overrides of brokers and of the cluster are read with. */
-    static final ConfigDef OVERRIDES = BrokerKeys.ALL.withHidden(ReplicationThrottle.KEYS.keys());
+    static final ConfigDef OVERRIDES = BrokerKeys.ALL.withHidden(WITHOUT_FILE.keys());
 
     private LiveConfig() {}
 
@@ -110,7 +118,7 @@ public final class LiveConfig {
             putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
             entries.add(new ConfigEntry(key.name(), scope(key.name()), values, key.doc()));
         }
-        for (ConfigKey<?> key : ReplicationThrottle.KEYS.keys()) {
+        for (ConfigKey<?> key : WITHOUT_FILE.keys()) {
             SortedMap<Source, String> values = new TreeMap<>();
             putIfSet(
                     values,
@@ -118,7 +126,7 @@ public final class LiveConfig {
                     policy.configsOf(BrokerPolicy.CLUSTER).get(key.name()));
             putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
             if (!values.isEmpty()) {
-                entries.add(entry(key, Source.BROKER, values));
+                entries.add(entry(key, scope(key.name()), values));
             }
         }
         entries.addAll(unknown(OVERRIDES, Source.CLUSTER, policy.configsOf(BrokerPolicy.CLUSTER)));

@@ -201,7 +201,9 @@ public final class ZkCommand {
                     .sentence(
                             json,
                             "restored",
-                            "Restore announced. Leaders will be elected when all brokers have started.");
+                            "Restore announced. Leaders will be elected when all brokers have started. Retention and"
+                                    + " compaction stay paused until you run: tidemark config unset cluster"
+                                    + " log.cleanup.paused");
             return ExitCode.OK;
         }
     }

@@ -137,7 +137,11 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: a group's committed offset lies beyond the end of its partition. */
         OFFSET_BEYOND_END,
         /** A warning: a replica has batches that cannot be read. */
-        LOG_CORRUPT
+        LOG_CORRUPT,
+        /** A warning: retention and compaction are paused, as after a restore of ZooKeeper. */
+        CLEANUP_PAUSED,
+        /** Retention and compaction have been paused for more than a day. */
+        CLEANUP_OVERDUE
     }
 
     /**
@@ -186,6 +190,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.LISTENER_MISSING
                     || problem.kind() == Kind.TIER_STORE_UNINITIALIZED
                     || problem.kind() == Kind.MARK_UNWRITABLE
+                    || problem.kind() == Kind.CLEANUP_PAUSED
                     || problem.kind() == Kind.TIER_UPLOAD_LAG
                     || problem.kind() == Kind.TIER_OLD_PURGE
                     || problem.kind() == Kind.TIER_NO_STORE

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterMark;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
  *   a cold start          epochs of partitions rise to the clock's floor, unless the cluster has only one broker
  *   a restore is known    epochs and producer ids rise above the floors and all that brokers reported; every partition is fenced;
  *                         unfinished reassignments are dropped, with the deletions of copies that they ordered; mirrors are
- *                         stopped and links paused
+ *                         stopped; links, retention and compaction are paused
  * </pre>
  *
  * <p>A fenced partition has no leader, and its in-sync set names all replicas with an incarnation that no broker has. Only a {@link
@@ -90,6 +91,10 @@ public final class RestoreFence {
             draft.put(fenced(raised(stopped, floor), partition.partition(), origin));
         });
         LinkChange.pauseAll(draft);
+        // What stands in for an unreadable policy has the pause already, so that node is not overwritten.
+        if (!CleanupPause.isIn(draft.policy()) && draft.rules().keeps(SafetyRule.RESTORE_PAUSES_CLEANUP)) {
+            draft.putPolicy(CleanupPause.addedTo(draft.policy()));
+        }
         dropReassignments(draft, move -> true);
         if (reported.nextProducerId() > draft.producerIds().nextId()) {
             draft.putProducerIds(NO_BROKER, reported.nextProducerId());
@@ -103,7 +108,8 @@ public final class RestoreFence {
         draft.notice(
                 Notice.Kind.ZOOKEEPER_RESTORED,
                 "ZooKeeper was restored from a backup: no partition has a leader until brokers "
-                        + draft.view().known() + " have reported their logs");
+                        + draft.view().known() + " have reported their logs. Retention and compaction wait for: "
+                        + CleanupPause.END_COMMAND);
     }
 
     /** A registration that stands for a broker of which only the id is known. It proves nothing about the broker's logs. */

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
@@ -52,6 +53,7 @@ final class UnreadableNodes {
     private static final List<String> GUARDED_DEFAULTS = List.of(
             "log.cleaner.delete.retention.ms",
             "log.cleaner.min.compaction.lag.ms",
+            CleanupPause.KEY,
             "log.cleanup.policy",
             "log.retention.bytes",
             "log.retention.ms",

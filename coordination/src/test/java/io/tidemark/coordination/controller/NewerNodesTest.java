@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.model.internal.CleanupPause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Answer;
@@ -309,12 +310,15 @@ final class NewerNodesTest {
     void shouldFenceAfterARestoreWithoutWritingUnreadableNodes() {
         put(ZkPaths.PRODUCER_ID_BLOCK, UNREADABLE);
         put(ZkPaths.incarnation(7), UNREADABLE);
+        put(ZkPaths.BROKER_POLICY, UNREADABLE);
         ClusterMark reported = new ClusterMark(1, 1, 1, 5_000, new TreeSet<>(List.of(7)));
         ensemble.tree().multi(anybody, List.of(RestoreNodes.put(RestoreNodes.RESTORED, null, reported)));
 
         reload();
 
         assertThat(text(RestoreNodes.RESTORED)).isNull();
+        assertThat(text(ZkPaths.BROKER_POLICY)).isEqualTo(UNREADABLE);
+        assertThat(CleanupPause.isIn(state().policy())).isTrue();
         assertLeftAlone(ZkPaths.PRODUCER_ID_BLOCK, UNREADABLE);
         assertThat(text(ZkPaths.incarnation(7))).isEqualTo(UNREADABLE);
     }

@@ -67,6 +67,7 @@ public final class ControllerCommands {
             public void onApplied(ClusterView before, ClusterUpdate update) {
                 logs.restores().applied(update, metadata.view().controllerEpoch());
                 readiness.refusesToLead(refusals.observe(update));
+                local.onPolicy(update.policy());
                 context.observer().applied(before, update);
                 readiness.stateReceived(inSync.observe(update));
                 coordinators.accept(before, update);

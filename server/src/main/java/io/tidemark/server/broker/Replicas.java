@@ -1,5 +1,7 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.server.health.PausedCleanup;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ReplicationConfig;
 import io.tidemark.core.runtime.internal.ThreadCounts;
@@ -36,6 +38,7 @@ final class Replicas {
 
     private final ReplicationAssembly replication;
     private final Cancellable sampling;
+    private final PausedCleanup pause;
 
     Replicas(BrokerContext context, Logs logs, BrokerEpoch epoch, Transport.Peers peers) {
         BrokerConfig config = context.config();
@@ -79,6 +82,8 @@ final class Replicas {
         replication.replicas().startup();
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));
         context.health().add(new CorruptLogs(context.config().brokerId(), replication.replicas()::partitions));
+        pause = new PausedCleanup(environment.clock()::monotonicNs);
+        context.health().add(pause);
         sampling = environment.logScheduler().scheduleEvery(DiskIo.SAMPLE_INTERVAL, sample);
     }
 
@@ -140,6 +145,11 @@ final class Replicas {
                 Collections.min(List.of(firstBackoff, maxBackoff)),
                 maxBackoff,
                 wanted);
+    }
+
+    /** The replicas have taken a push with this policy. */
+    void onPolicy(BrokerPolicy policy) {
+        pause.observe(policy);
     }
 
     ReplicationAssembly replication() {

@@ -1,5 +1,6 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.sim.plan.ZooKeeperFault.Restore.Way;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,6 +69,6 @@ final class RestoreMix {
 
     private static SimFault restore(SeededRandomness chance) {
         return new ZooKeeperFault.Restore(
-                chance.pick(List.of(ZooKeeperFault.Restore.Way.values())), 1 + chance.nextInt(LONGEST_DOWN_MS));
+                chance.pick(List.of(Way.ANNOUNCED, Way.UNANNOUNCED, Way.RUNNING)), 1 + chance.nextInt(LONGEST_DOWN_MS));
     }
 }

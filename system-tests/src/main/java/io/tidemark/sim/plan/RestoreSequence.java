@@ -37,6 +37,28 @@ public enum RestoreSequence {
             at 3050ms unreachable 3 client for 5s
             """),
 
+    /** The stale broker leads the offsets topic alone, where a coordinator would write without a client. */
+    STALE_COORDINATOR("""
+            member 200 group a eager instance 0 start 0ms
+            length 6s
+            at 600ms zk-backup
+            at 601ms crash 3 down 2500ms
+            at 3s zk-restore unannounced down 1ms
+            at 3003ms crash 1 down 2500ms
+            at 3003ms crash 2 down 2500ms
+            at 3050ms unreachable 3 client for 2500ms
+            """),
+
+    /** The backup's retention would delete everything. The controller changes and a broker restarts before the operator acts. */
+    OLDER_RETENTION("""
+            client 100 acks all idempotence on partition 0 rate 30
+            length 3s
+            at 10ms zk-backup
+            at 600ms zk-restore outdated down 100ms
+            at 2100ms resign
+            at 2200ms stop 2 down 100ms
+            """),
+
     /** The brokers die before any of them has written its mark. */
     ONLY_LOGS_KNOW("""
             client 100 acks all idempotence on partition 0 rate 100

@@ -97,7 +97,9 @@ public sealed interface ZooKeeperFault extends SimFault {
             /** Only kills the brokers. */
             UNANNOUNCED,
             /** Only runs {@code zk mark-restored}. */
-            RUNNING;
+            RUNNING,
+            /** As {@link #ANNOUNCED}, with a backup whose retention would delete all records of the clients' topic. */
+            OUTDATED;
 
             /** As plans write it. */
             public String word() {

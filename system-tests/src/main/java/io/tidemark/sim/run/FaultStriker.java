@@ -90,9 +90,9 @@ final class FaultStriker {
         new LastCopyOperator(cluster, reassigner).repair();
     }
 
-    /** Whether reassignments have ended and left nothing behind. */
+    /** Whether reassignments have ended and left nothing behind, and so has a restore. */
     boolean areMovesDone() {
-        return reassigner.isDone();
+        return reassigner.isDone() && backups.isConfirmed();
     }
 
     int crashes() {
@@ -342,6 +342,8 @@ final class FaultStriker {
         }
         if (restore.way() == ZooKeeperFault.Restore.Way.UNANNOUNCED) {
             backups.restore();
+        } else if (restore.way() == ZooKeeperFault.Restore.Way.OUTDATED) {
+            backups.restoreOutdated();
         } else {
             backups.restoreAndAnnounce();
         }

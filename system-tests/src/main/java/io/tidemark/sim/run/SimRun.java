@@ -112,6 +112,12 @@ public final class SimRun {
         return plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ClockFault.WrongClock);
     }
 
+    private static boolean hasOutdatedBackup(SimPlan plan) {
+        return plan.faults().stream()
+                .anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.Restore restore
+                        && restore.way() == ZooKeeperFault.Restore.Way.OUTDATED);
+    }
+
     /** Brokers compare their clocks only in plans with a wrong one, since that costs events. */
     private static SimSettings settings(SimPlan plan) {
         SimSettings settings = workloadSettings(plan);
@@ -119,7 +125,7 @@ public final class SimRun {
                 ? settings.upkeep().withClockTick(CLOCK_TICK).withRetentionCheck(RETENTION_CHECK)
                 : settings.upkeep();
         return settings.withUpkeep(
-                plan.tiering().isPresent() || plan.mirroring().isPresent()
+                plan.tiering().isPresent() || plan.mirroring().isPresent() || hasOutdatedBackup(plan)
                         ? upkeep.withRetentionCheck(TierSetup.RETENTION_CHECK)
                         : upkeep);
     }

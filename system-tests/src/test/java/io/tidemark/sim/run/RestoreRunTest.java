@@ -82,6 +82,8 @@ final class RestoreRunTest {
         "STALE_LEADER_WRITES, MARK_IS_STORED, RestoreNoticed",
         "STALE_LEADER_WRITES, COLD_START_RAISES_EPOCHS, OneLeader",
         "STALE_LEADER_IDLES, INHERITED_COMMIT_YIELDS, InSyncHolds",
+        "STALE_COORDINATOR, MIN_ISR_OF_THE_STATE, InSyncHolds",
+        "OLDER_RETENTION, RESTORE_PAUSES_CLEANUP, RestoreNoticed",
         "ONLY_LOGS_KNOW, COLD_START_ASKS_LOGS, RestoreNoticed",
         "DISKS_LOST, RESTORED_EPOCHS_FOLLOW_CLOCK, OneLeader",
         "AHEAD_OF_CLOCK, ROLE_BELOW_CEILING, OneLeader",
@@ -107,7 +109,7 @@ final class RestoreRunTest {
                 .as("seed %d", seed)
                 .containsExactlyElementsOf(
                         switch (sequence) {
-                            case STALE_LEADER_WRITES, STALE_LEADER_IDLES -> List.of(Excuse.UNDETECTED_RESTORE);
+                            case STALE_LEADER_WRITES, STALE_LEADER_IDLES, STALE_COORDINATOR -> List.of(Excuse.UNDETECTED_RESTORE);
                             case AHEAD_OF_CLOCK -> List.of(Excuse.STOPPED_MIRROR);
                             default -> List.<Excuse>of();
                         });

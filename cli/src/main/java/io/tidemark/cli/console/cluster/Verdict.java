@@ -150,6 +150,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case COORDINATOR_STATE_UNREADABLE, COORDINATOR_HANDED_OVER ->
                 new Advice("Coordinator cannot load everything", "See the broker's log.", "");
             case MARK_UNWRITABLE -> new Advice("Cannot write its mark", "", "");
+            case CLEANUP_PAUSED, CLEANUP_OVERDUE -> new Advice("Retention and compaction paused", "", "");
             case DELETIONS_WAITING, REPLICA_OUTDATED -> new Advice("Replica lacks deletions", "", "");
             case REPLICAS_DIFFER -> new Advice("Replicas differ", "", "");
             case OFFSET_BEYOND_END -> new Advice("Group's offset beyond the end", "", "");
