@@ -79,6 +79,9 @@ final class RestoreCheck {
 
     private void checkWitness(int id, SimDisk disk) {
         if (cluster.machine(id).disk().equals(disk) && isRegistered(id)) {
+            if (!hasWitnessReturned) {
+                cluster.checks().witnessRuns();
+            }
             hasWitnessReturned = true;
             if (!isAnnounced) {
                 throw new Violation(

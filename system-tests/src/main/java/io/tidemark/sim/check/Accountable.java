@@ -54,6 +54,9 @@ final class Accountable {
     private final List<BatchMark> replaced = new ArrayList<>();
     private final Set<RecordMark> overruled = new LinkedHashSet<>();
     private final List<PartitionState> states = new ArrayList<>();
+
+    /** Those of unaware leaders that a further restore has taken back. */
+    private final List<PartitionState> forgottenStates = new ArrayList<>();
     /** The committed tombstones, by key. Only looked up, and empty unless they are removed within the run. */
     private final Map<String, NavigableSet<Long>> tombstones = new HashMap<>();
 
@@ -252,6 +255,9 @@ final class Accountable {
             settle(entry, Excuse.UNDETECTED_RESTORE);
         }
         recordIsStale = false;
+        if (firstUnawareEpoch != Integer.MAX_VALUE) {
+            forgottenStates.addAll(states);
+        }
         firstUnawareEpoch = Math.min(firstUnawareEpoch, state.leaderEpoch());
         states.clear();
         states.add(state);
@@ -261,14 +267,20 @@ final class Accountable {
      * The first leader after a fence is recorded. If no unaware leader has taken a write, what was excused for it is owed again.
      *
      * @param latestEpoch of any batch on any disk
+     * @param mayWrite whether a stale leader was free to write under that state
      */
     void electedAfterRestore(
-            PartitionState state, int latestEpoch, BiPredicate<Integer, BatchMark> holds, IntPredicate wasWiped) {
+            PartitionState state,
+            int latestEpoch,
+            BiPredicate<Integer, BatchMark> holds,
+            IntPredicate wasWiped,
+            Predicate<PartitionState> mayWrite) {
         long replicas = 0;
         for (int id : state.replicas()) {
             replicas |= bit(id);
         }
-        boolean tookWrite = hasCommittedUnaware || latestEpoch >= firstUnawareEpoch;
+        boolean tookWrite = (hasCommittedUnaware || latestEpoch >= firstUnawareEpoch)
+                && Stream.concat(forgottenStates.stream(), states.stream()).anyMatch(mayWrite);
         for (Entry entry : current.values()) {
             if (!tookWrite && isHeldBy(entry.heldMeanwhile, entry.batch, holds)) {
                 entry.excused = false;
@@ -276,6 +288,9 @@ final class Accountable {
                 reinstated++;
             }
             entry.heldMeanwhile = 0;
+        }
+        // Only now, since a batch that is owed again must not explain the loss of an earlier one.
+        for (Entry entry : current.values()) {
             Optional<Excuse> lost = holds.test(state.leader(), entry.batch)
                     ? Optional.empty()
                     : whyCommitIsUnproven(entry, latestEpoch, wasWiped);
@@ -285,6 +300,7 @@ final class Accountable {
         }
         firstUnawareEpoch = Integer.MAX_VALUE;
         hasCommittedUnaware = false;
+        forgottenStates.clear();
         recordIsStale = false;
         recorded(state);
     }

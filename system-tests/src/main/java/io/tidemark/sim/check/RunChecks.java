@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.model.TopicNames;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
@@ -43,6 +44,13 @@ public final class RunChecks {
     private final List<Invariant> invariants;
     private final SortedSet<Integer> witnesses = new TreeSet<>();
     private final SortedSet<Integer> wiped = new TreeSet<>();
+
+    /** The brokers that were no witnesses of some unannounced restore, or were wiped. */
+    private final SortedSet<Integer> stale = new TreeSet<>();
+
+    /** The partitions that ZooKeeper had when the first witness registered. Their next leaders must know of the restore. */
+    private final SortedSet<TopicPartition> witnessed = new TreeSet<>();
+
     private final PowerLosses powerLosses = new PowerLosses();
     private List<Acknowledged> acknowledged = new ArrayList<>();
     private boolean wasRestored;
@@ -160,6 +168,7 @@ public final class RunChecks {
         mirrors.diskGone(brokerId);
         witnesses.remove(brokerId);
         wiped.add(brokerId);
+        stale.add(brokerId);
         accountable.values().forEach(each -> each.destroyed(brokerId, batch -> true));
     }
 
@@ -172,6 +181,7 @@ public final class RunChecks {
         oneLeader.restored(clockFloor);
         wasRestored = true;
         isUndetected = false;
+        witnessed.clear();
         accountable.values().forEach(Accountable::recordWentStale);
     }
 
@@ -180,6 +190,18 @@ public final class RunChecks {
         isUndetected = true;
         witnesses.clear();
         witnesses.addAll(canTell);
+        observed.brokerIds().stream().filter(id -> !canTell.contains(id)).forEach(stale::add);
+    }
+
+    /** The first witness has registered. No state that is recorded from now on is excused as unaware, whether or not a fence follows. */
+    public void witnessRuns() {
+        witnessed.addAll(states.partitions());
+    }
+
+    /** A client may write at any time, but a coordinator only beside as many stale replicas as a commit needs. */
+    private boolean mayWriteUnaware(PartitionState state) {
+        return !TopicNames.isInternal(state.partition().topic())
+                || state.replicas().stream().filter(id -> stale.contains(id)).count() >= state.effectiveMinIsr();
     }
 
     private boolean isCeilingUnknown(int brokerId) {
@@ -401,6 +423,7 @@ public final class RunChecks {
     private void onStep(StateStep step) {
         Accountable each = accountable.computeIfAbsent(step.partition(), this::newAccountable);
         each.giveUp(step.after());
+        isUndetected &= !(step.after().hasLeader() && witnessed.contains(step.partition()));
         boolean isAdoption = step.kind() == StateStep.Kind.CREATED && each.isRecordStale();
         if (step.kind() == StateStep.Kind.FENCED) {
             each.recordWentStale();
@@ -410,7 +433,7 @@ public final class RunChecks {
                     .mapToInt(BatchMark::epoch)
                     .max()
                     .orElse(-1);
-            each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), id -> wiped.contains(id));
+            each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), id -> wiped.contains(id), this::mayWriteUnaware);
             isUndetected &= isAdoption;
         } else if (!states.isUnclean(step)) {
             each.recorded(step.after());
