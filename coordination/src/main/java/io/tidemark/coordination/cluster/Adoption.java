@@ -102,7 +102,7 @@ final class Adoption {
         TopicSpec spec = new TopicSpec(topic.name(), partitions, copies.replicationFactor(), topic.configs());
         Optional<Answer.Refused> refusal = topics.refusalToAdopt(draft, spec, racks.keySet())
                 .or(() -> topic.partitions().isEmpty() ? new CapacityCheck(draft).ofTopic(spec) : Optional.empty())
-                .or(() -> epochRefusal(draft, copies))
+                .or(() -> epochRefusal(draft, topic, copies))
                 .or(() -> contentRefusal(request.adoption(), topic, copies, partitions));
         if (refusal.isPresent()) {
             return refusal.get();
@@ -110,7 +110,7 @@ final class Adoption {
         SortedMap<Integer, VersionedState> added = new TreeMap<>();
         List<AdoptedTopic.Partition> adopted = new ArrayList<>();
         int leaderEpoch =
-                Math.max((int) firstEpoch(draft, copies), topic.mirror().firstOwnEpoch());
+                Math.max((int) firstEpoch(draft, topic, copies), topic.mirror().firstOwnEpoch());
         for (int number = topic.partitions().size(); number < partitions; number++) {
             List<Integer> replicas = copies.holders(number, draft.rules());
             if (replicas.isEmpty()) {
@@ -135,13 +135,16 @@ final class Adoption {
      * A power loss can erase an earlier adoption's epoch from the listed disks, and another restore the adoption itself. Each restore raises
      * the controller epoch by a thousand or more, so with its thousands a later adoption still gets a higher epoch.
      */
-    private static long firstEpoch(ClusterDraft draft, StrayCopies copies) {
+    private static long firstEpoch(ClusterDraft draft, Topic topic, StrayCopies copies) {
         long gap = (1L + draft.controllerEpoch() / EPOCH_MARGIN) * EPOCH_MARGIN;
-        return copies.highestEpoch() + (draft.rules().keeps(SafetyRule.ADOPTION_LEAVES_GAP) ? gap : 1);
+        // The backup's topic of that name may have been led at the clock's floor, and some clients ignore a lower epoch.
+        boolean mayReplace = topic.partitions().isEmpty() && !TopicNames.isInternal(topic.name());
+        int used = mayReplace ? Math.max(copies.highestEpoch(), ClockFloors.epoch(draft.wallMs())) : copies.highestEpoch();
+        return used + (draft.rules().keeps(SafetyRule.ADOPTION_LEAVES_GAP) ? gap : 1);
     }
 
-    private static Optional<Answer.Refused> epochRefusal(ClusterDraft draft, StrayCopies copies) {
-        return firstEpoch(draft, copies) > Integer.MAX_VALUE - EPOCH_MARGIN
+    private static Optional<Answer.Refused> epochRefusal(ClusterDraft draft, Topic topic, StrayCopies copies) {
+        return firstEpoch(draft, topic, copies) > Integer.MAX_VALUE - EPOCH_MARGIN
                 ? refused(ErrorCode.INVALID_REQUEST, "no leader epoch is left above " + copies.highestEpoch())
                 : Optional.empty();
     }

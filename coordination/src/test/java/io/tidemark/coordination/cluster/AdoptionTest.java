@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import java.time.Instant;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
 import static io.tidemark.coordination.cluster.ClusterFixture.answer;
@@ -51,6 +52,16 @@ final class AdoptionTest {
         assertThat(state.isrIds()).containsExactly(3);
         assertThat(state.leaderEpoch()).isEqualTo(6 + Adoption.EPOCH_MARGIN);
         assertThat(state.partitionEpoch()).isPositive();
+    }
+
+    @Test
+    void shouldBeginAboveTheEpochsOfARestoredTopicOfThatName() {
+        cluster.timeIs(Instant.parse("2026-01-02T00:00:00Z").toEpochMilli());
+        copy(1, TOPIC_ID, 0, 4, 900);
+
+        adopt(new TopicAdoption("t"));
+
+        assertThat(cluster.partition().leaderEpoch()).isEqualTo(86_400 + Adoption.EPOCH_MARGIN);
     }
 
     @Test
