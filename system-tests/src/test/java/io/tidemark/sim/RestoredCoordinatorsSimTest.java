@@ -96,7 +96,7 @@ final class RestoredCoordinatorsSimTest {
         assertThat(coordinators.topic(OFFSETS)).isNull();
         assertThat(coordinators.findings())
                 .extracting(Finding::kind)
-                .containsOnly(Finding.Kind.COORDINATOR_UNAVAILABLE);
+                .containsOnly(Finding.Kind.COORDINATOR_UNAVAILABLE, Finding.Kind.CLEANUP_PAUSED);
         cluster.start(holder);
         cluster.run(Duration.ofSeconds(2));
         assertThat(coordinators.fetch().offsets().get(PARTITION).offset()).isEqualTo(60);

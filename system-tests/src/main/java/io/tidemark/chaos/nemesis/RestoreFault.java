@@ -1,5 +1,13 @@
 package io.tidemark.chaos.nemesis;
 
+import io.tidemark.model.ConfigChange;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.client.net.Wire;
+import io.tidemark.client.admin.Admin;
+import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.List;
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.cluster.Server;
 import io.tidemark.chaos.cluster.ZooKeeperBackup;
@@ -31,6 +39,24 @@ final class RestoreFault {
                                 () -> cluster.view().controllerId() >= 0);
                     }
                     strike.eachServer(Server::release);
+                    strike.expect("retention and compaction run again", () -> endPause(cluster));
                 });
+    }
+
+    /** Only when all brokers are back, since each of them may announce the restore again. */
+    private static boolean endPause(Cluster cluster) {
+        ConfigChange end =
+                new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(), new TreeSet<>(List.of(CleanupPause.KEY)));
+        return cluster.operate(Admin::describeCluster)
+                        .filter(live -> live.brokers().size() == cluster.brokers().size())
+                        .isPresent()
+                && cluster.operate(admin -> admin.alterBrokerConfigs(end, Wire.Effect.APPLIED)
+                                .handle((left, failure) -> failure == null || isUnknownKey(failure)))
+                        .orElse(false);
+    }
+
+    /** An older controller removes the key if it is set, and otherwise refuses its name. */
+    private static boolean isUnknownKey(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains(CleanupPause.KEY);
     }
 }

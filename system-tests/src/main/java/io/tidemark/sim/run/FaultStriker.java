@@ -90,8 +90,8 @@ final class FaultStriker {
         new LastCopyOperator(cluster, reassigner).repair();
     }
 
-    /** Whether reassignments have ended and left nothing behind, and so has a restore. */
-    boolean areMovesDone() {
+    /** Whether reassignments have ended and left nothing behind, and cleanup runs again after a restore. */
+    boolean isOperatorDone() {
         return reassigner.isDone() && backups.isConfirmed();
     }
 

@@ -229,7 +229,7 @@ public final class SimRun {
         cluster.healAndStart(LONGEST_DRAIN);
         striker.repairDamage();
         tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
-        cluster.await("moves have left nothing behind", () -> needsOperator() || striker.areMovesDone(), LONGEST_DRAIN);
+        cluster.await("moves have left nothing behind", () -> needsOperator() || striker.isOperatorDone(), LONGEST_DRAIN);
         mirror.finish(this::needsOperator);
         isHistoryJudged = mirror.isHistoryJudged();
         if (!needsOperator()) {
@@ -266,7 +266,7 @@ public final class SimRun {
         RunChecks checks = cluster.checks();
         cluster.await(
                 "all replicas are sound, in sync and caught up, and moves have left nothing behind",
-                () -> needsOperator() || (workload.isIdle() && checks.isAtRest() && striker.areMovesDone()),
+                () -> needsOperator() || (workload.isIdle() && checks.isAtRest() && striker.isOperatorDone()),
                 LONGEST_DRAIN);
         if (needsOperator()) {
             return;
