@@ -86,6 +86,7 @@ final class SearchSpaces {
             case RESTORE_IS_NOTICED, MARK_IS_STORED, COLD_START_RAISES_EPOCHS ->
                 SearchSpace.of(RestoreSequence.STALE_LEADER_WRITES);
             case INHERITED_COMMIT_YIELDS -> SearchSpace.of(RestoreSequence.STALE_LEADER_IDLES);
+            case RESTORE_PAUSES_CLEANUP -> SearchSpace.of(RestoreSequence.OLDER_RETENTION);
             case COLD_START_ASKS_LOGS -> SearchSpace.of(RestoreSequence.ONLY_LOGS_KNOW);
             case RESTORED_EPOCHS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.DISKS_LOST);
             case ROLE_BELOW_CEILING -> SearchSpace.of(RestoreSequence.AHEAD_OF_CLOCK);
