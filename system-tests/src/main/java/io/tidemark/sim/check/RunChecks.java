@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.sim.excuse.NotJudgedException;
 import io.tidemark.model.TopicNames;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
@@ -425,6 +426,11 @@ public final class RunChecks {
         each.giveUp(step.after());
         isUndetected &= !(step.after().hasLeader() && witnessed.contains(step.partition()));
         boolean isAdoption = step.kind() == StateStep.Kind.CREATED && each.isRecordStale();
+        // An adoption never begins in epoch 0. The checks know a partition by its name, so they cannot follow both topics.
+        boolean isReplaced = isAdoption && step.after().leaderEpoch() == 0 && TopicNames.isInternal(step.partition().topic());
+        if (isReplaced && isUndetected && witnessed.isEmpty()) {
+            throw new NotJudgedException(Excuse.REPLACED_INTERNAL_TOPIC);
+        }
         if (step.kind() == StateStep.Kind.FENCED) {
             each.recordWentStale();
         } else if (step.kind() == StateStep.Kind.RESTORED || isAdoption) {

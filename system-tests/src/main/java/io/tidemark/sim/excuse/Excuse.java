@@ -38,7 +38,8 @@ public enum Excuse {
     MISLED_STATUS(0.5, Checked.MIRRORS_SETTLE),
     LAST_COPY_DAMAGED(0.6),
     DIVERGED_TIER(0.3, Checked.TRUNCATIONS),
-    FENCED_TIER(0.1);
+    FENCED_TIER(0.1),
+    REPLACED_INTERNAL_TOPIC(0.1);
 
     private static final double PERCENT = 100;
     private static final int STANDARD_DEVIATIONS = 3;

@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.excuse.NotJudgedException;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.partition.ReplicaSettings;
@@ -163,13 +164,18 @@ public final class SimRun {
             cluster.startAll(STARTED);
             tiers.ifPresent(TierWorkload::prepare);
             mirrors.ifPresentOrElse(this::playMirror, this::play);
+        } catch (NotJudgedException e) {
+            return notJudged(e.reason());
         } catch (RuntimeException | AssertionError e) {
             return new RunResult.Violated(counts(Judged.NONE), ViolationName.of(e), firstLine(e), world.trace());
         }
         if (isFinished) {
             return new RunResult.Clean(counts(judged()), world.digest());
         }
-        Excuse reason = whyOperatorIsNeeded().orElseThrow();
+        return notJudged(whyOperatorIsNeeded().orElseThrow());
+    }
+
+    private RunResult notJudged(Excuse reason) {
         cluster.checks().excuses().use(reason);
         return new RunResult.NotJudged(counts(judged()), world.digest(), reason);
     }
