@@ -1,9 +1,6 @@
 package io.tidemark.replication;
 
 import io.tidemark.core.config.CompactionConfig;
-import io.tidemark.model.TopicNames;
-import io.tidemark.model.BrokerPolicy;
-import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.core.config.KeepEverything;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.Log;
@@ -12,6 +9,7 @@ import io.tidemark.core.log.LogRegistry;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageFailureHandler;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
@@ -19,8 +17,10 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.model.internal.InheritedCommit;
 import io.tidemark.model.internal.LogHistory;
 import io.tidemark.replication.internal.CommitFiles;

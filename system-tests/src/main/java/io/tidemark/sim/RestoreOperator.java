@@ -1,19 +1,19 @@
 package io.tidemark.sim;
 
-import io.tidemark.sim.check.Violation;
-import io.tidemark.replication.partition.Partition;
-import io.tidemark.core.log.Log;
-import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.RestoreFence;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkNode;
+import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
+import io.tidemark.core.log.Log;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.internal.CleanupPause;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.sim.check.Violation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,8 @@
 package io.tidemark.sim;
 
-import java.util.ArrayList;
-import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.zookeeper.RestoreNodes;
 import io.tidemark.coordination.zookeeper.ZkNode;
+import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkStat;
@@ -12,6 +11,7 @@ import io.tidemark.model.ClusterMark;
 import io.tidemark.model.PartitionState;
 import io.tidemark.sim.check.ProducerIdsOnce;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -76,13 +76,12 @@ public final class SimZooKeeperBackups {
         cluster.checks().restored(cluster.world().epochFloor());
         ZkTree tree = cluster.zooKeeper().tree();
         long session = tree.openSession();
-        List<ZkOp> operations = new ArrayList<>(
-                RestoreNodes.announce(
-                        ClusterMark.NONE,
-                        node(ZkPaths.CONTROLLER_EPOCH),
-                        node(ZkPaths.CONTROLLER),
-                        node(RestoreNodes.RESTORED),
-                        cluster.settings().replica().rules()));
+        List<ZkOp> operations = new ArrayList<>(RestoreNodes.announce(
+                ClusterMark.NONE,
+                node(ZkPaths.CONTROLLER_EPOCH),
+                node(ZkPaths.CONTROLLER),
+                node(RestoreNodes.RESTORED),
+                cluster.settings().replica().rules()));
         operations.addAll(edits);
         ZkResult<List<ZkStat>> written = tree.multi(session, operations);
         tree.endSession(session);

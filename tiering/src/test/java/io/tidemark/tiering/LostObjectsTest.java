@@ -271,7 +271,8 @@ final class LostObjectsTest {
         assertThat(one.log().startOffset()).isEqualTo(30);
     }
 
-    // Fails if: a leader that has lost records restarts at the tier end while only the bucket shows that there are parts
+    // Fails if: a leader that has lost records restarts at the tier end while only the bucket shows that there are
+    // parts
     @Test
     void shouldRestartAtTheTierEndOnlyOnceThePartsAreRecorded() {
         rig.controller = Controller.UNREACHABLE;

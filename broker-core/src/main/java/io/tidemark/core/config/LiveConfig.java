@@ -1,11 +1,11 @@
 package io.tidemark.core.config;
 
-import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.core.config.TopicKeys.Setting;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
 import io.tidemark.model.PendingSetting;
+import io.tidemark.model.internal.CleanupPause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

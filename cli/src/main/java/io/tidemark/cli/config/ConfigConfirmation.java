@@ -17,7 +17,8 @@ public final class ConfigConfirmation {
     private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
 
     /** Keys whose change can delete records, under a broker's or a topic's name. */
-    private static final Pattern DELETING = Pattern.compile("(log\\.)?(retention\\.(ms|bytes)|cleanup\\.(policy|paused))");
+    private static final Pattern DELETING =
+            Pattern.compile("(log\\.)?(retention\\.(ms|bytes)|cleanup\\.(policy|paused))");
 
     private final ClusterOptions cluster;
     private final Admin admin;

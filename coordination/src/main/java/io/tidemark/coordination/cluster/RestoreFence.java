@@ -1,6 +1,5 @@
 package io.tidemark.coordination.cluster;
 
-import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterMark;
@@ -13,6 +12,7 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.CleanupPause;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

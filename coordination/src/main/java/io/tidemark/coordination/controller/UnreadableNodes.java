@@ -1,6 +1,5 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
@@ -17,6 +16,7 @@ import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.model.mirror.MirrorLink;
 import java.util.Collection;
 import java.util.List;

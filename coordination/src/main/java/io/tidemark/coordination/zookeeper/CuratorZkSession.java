@@ -1,8 +1,8 @@
 package io.tidemark.coordination.zookeeper;
 
-import io.tidemark.runtime.Cancellable;
 import io.tidemark.coordination.zookeeper.ZkAnswers.Slot;
 import io.tidemark.coordination.zookeeper.ZkResult.Kind;
+import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

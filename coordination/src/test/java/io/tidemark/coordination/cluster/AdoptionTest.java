@@ -1,6 +1,5 @@
 package io.tidemark.coordination.cluster;
 
-import java.time.Instant;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
 import static io.tidemark.coordination.cluster.ClusterFixture.answer;
@@ -20,6 +19,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.InheritedCommit;
 import io.tidemark.model.internal.LogHistory;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

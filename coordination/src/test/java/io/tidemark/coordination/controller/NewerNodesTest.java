@@ -1,6 +1,5 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.model.internal.CleanupPause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Answer;
@@ -35,6 +34,7 @@ import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.internal.CleanupPause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.tidemark.mirror.net;
 
-import io.tidemark.model.internal.Links;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
@@ -21,6 +20,7 @@ import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceException.Kind;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.internal.Links;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -129,8 +129,10 @@ final class WithheldRecordsTest {
         behindBy(8);
 
         assertThat(reach(0)).isOne();
-        assertThat(List.of(reach(3), reach(4), reach(rig.epoch), reach(rig.epoch + 1))).containsOnly(Long.MAX_VALUE);
-        assertThat(((OffsetLookup.Found) rig.leader.consumerReads().endOfEpoch(rig.epoch, -1)).offset()).isEqualTo(2);
+        assertThat(List.of(reach(3), reach(4), reach(rig.epoch), reach(rig.epoch + 1)))
+                .containsOnly(Long.MAX_VALUE);
+        assertThat(((OffsetLookup.Found) rig.leader.consumerReads().endOfEpoch(rig.epoch, -1)).offset())
+                .isEqualTo(2);
 
         source.elect(4);
         rig.settle();

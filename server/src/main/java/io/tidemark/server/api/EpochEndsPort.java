@@ -1,11 +1,11 @@
 package io.tidemark.server.api;
 
-import java.util.function.Function;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.partition.ConsumerReads;
 import io.tidemark.replication.partition.OffsetLookup;
+import java.util.function.Function;
 
 /** Where the leader epochs of this broker's partitions end. Thread-safe; never blocks. */
 @FunctionalInterface

@@ -1,11 +1,11 @@
 package io.tidemark.server.api;
 
-import io.tidemark.model.internal.Links;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.Links;
 import io.tidemark.replication.partition.OffsetLookup;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,9 @@
 package io.tidemark.server.broker;
 
-import io.tidemark.server.health.PausedCleanup;
-import io.tidemark.model.BrokerPolicy;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ReplicationConfig;
 import io.tidemark.core.runtime.internal.ThreadCounts;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.Finding;
 import io.tidemark.replication.HighWatermarkCheckpointer;
 import io.tidemark.replication.ReplicationAssembly;
@@ -17,6 +16,7 @@ import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.health.CorruptLogs;
+import io.tidemark.server.health.PausedCleanup;
 import io.tidemark.server.metadata.TopicSettings;
 import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.metrics.SlowDiskMeters;

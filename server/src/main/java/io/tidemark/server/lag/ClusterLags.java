@@ -1,9 +1,9 @@
 package io.tidemark.server.lag;
 
-import io.tidemark.model.PartitionState;
-import io.tidemark.model.MirrorState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.MirrorState;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;

@@ -13,7 +13,14 @@ import io.tidemark.model.ErrorCode;
  * @param copiedEnd where the committed batches of a link end; {@link #UNKNOWN} in a partition that never was a mirror
  * @param epochEnd where the position's leader epoch ends in the log; {@link #UNKNOWN} if it has none
  */
-public record Lag(ErrorCode error, long logStartOffset, long highWatermark, long records, long ageMs, long copiedEnd, long epochEnd) {
+public record Lag(
+        ErrorCode error,
+        long logStartOffset,
+        long highWatermark,
+        long records,
+        long ageMs,
+        long copiedEnd,
+        long epochEnd) {
     public static final long UNKNOWN = -1;
 
     /** Of a position without an epoch, in a partition that never was a mirror. */

@@ -1,21 +1,21 @@
 package io.tidemark.server.lag;
 
-import io.tidemark.groups.GroupRecord.Offset;
-import io.tidemark.model.MirrorState;
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
-import java.util.HashMap;
 import io.tidemark.groups.GroupCoordinator.Summary;
+import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the committed offsets that have outlived their records. Such a group can skip what is written there next, so an offset stays

@@ -1,7 +1,5 @@
 package io.tidemark.server.lag;
 
-import java.util.UUID;
-import io.tidemark.model.MirrorState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.testkit.ManualClock;
@@ -14,6 +12,7 @@ import io.tidemark.groups.GroupState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.lag.LagSample.Row;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.tidemark.server.lag;
 
-import io.tidemark.server.api.mapping.LagMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.LogConfig;
@@ -27,6 +26,7 @@ import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.server.api.mapping.LagMapper;
 import io.tidemark.server.status.States;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,17 +1,17 @@
 package io.tidemark.chaos.nemesis;
 
-import io.tidemark.model.ConfigChange;
-import io.tidemark.model.BrokerPolicy;
-import io.tidemark.client.net.Wire;
-import io.tidemark.client.admin.Admin;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.List;
-import io.tidemark.model.internal.CleanupPause;
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.cluster.Server;
 import io.tidemark.chaos.cluster.ZooKeeperBackup;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ConfigChange;
+import io.tidemark.model.internal.CleanupPause;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** ZooKeeper goes back in time: a backup when the fault strikes, and its restore when it is healed. */
 final class RestoreFault {
@@ -48,7 +48,8 @@ final class RestoreFault {
         ConfigChange end =
                 new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(), new TreeSet<>(List.of(CleanupPause.KEY)));
         return cluster.operate(Admin::describeCluster)
-                        .filter(live -> live.brokers().size() == cluster.brokers().size())
+                        .filter(live ->
+                                live.brokers().size() == cluster.brokers().size())
                         .isPresent()
                 && cluster.operate(admin -> admin.alterBrokerConfigs(end, Wire.Effect.APPLIED)
                                 .handle((left, failure) -> failure == null || isUnknownKey(failure)))

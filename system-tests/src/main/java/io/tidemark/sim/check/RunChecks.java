@@ -1,17 +1,17 @@
 package io.tidemark.sim.check;
 
-import io.tidemark.sim.excuse.NotJudgedException;
-import io.tidemark.model.TopicNames;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.log.Log;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.excuse.Excuses;
+import io.tidemark.sim.excuse.NotJudgedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -426,8 +426,11 @@ public final class RunChecks {
         each.giveUp(step.after());
         isUndetected &= !(step.after().hasLeader() && witnessed.contains(step.partition()));
         boolean isAdoption = step.kind() == StateStep.Kind.CREATED && each.isRecordStale();
-        // An adoption never begins in epoch 0. The checks know a partition by its name, so they cannot follow both topics.
-        boolean isReplaced = isAdoption && step.after().leaderEpoch() == 0 && TopicNames.isInternal(step.partition().topic());
+        // An adoption never begins in epoch 0. The checks know a partition by its name, so they cannot follow both
+        // topics.
+        boolean isReplaced = isAdoption
+                && step.after().leaderEpoch() == 0
+                && TopicNames.isInternal(step.partition().topic());
         if (isReplaced && isUndetected && witnessed.isEmpty()) {
             throw new NotJudgedException(Excuse.REPLACED_INTERNAL_TOPIC);
         }
@@ -439,7 +442,12 @@ public final class RunChecks {
                     .mapToInt(BatchMark::epoch)
                     .max()
                     .orElse(-1);
-            each.electedAfterRestore(step.after(), latestEpoch, holdsIn(step.partition()), id -> wiped.contains(id), this::mayWriteUnaware);
+            each.electedAfterRestore(
+                    step.after(),
+                    latestEpoch,
+                    holdsIn(step.partition()),
+                    id -> wiped.contains(id),
+                    this::mayWriteUnaware);
             isUndetected &= isAdoption;
         } else if (!states.isUnclean(step)) {
             each.recorded(step.after());

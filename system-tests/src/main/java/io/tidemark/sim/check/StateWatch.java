@@ -110,7 +110,9 @@ final class StateWatch implements ZkTree.Changes {
 
     /** A topic that allows unclean elections does not wait for the longest log in a recovery either. After a restore it takes an operator. */
     boolean isUnclean(StateStep step) {
-        return step.kind() == Kind.UNCLEAN || (step.kind() == Kind.RECOVERY && allowsUnclean(step.partition())) || momentsOfForcedRestores.contains(step.moment());
+        return step.kind() == Kind.UNCLEAN
+                || (step.kind() == Kind.RECOVERY && allowsUnclean(step.partition()))
+                || momentsOfForcedRestores.contains(step.moment());
     }
 
     /** Whether somebody was elected who may lack committed records though others have them. */

@@ -133,7 +133,9 @@ final class FaultsCommand implements Callable<Integer> {
     private void print(Outcome row, PrintWriter out) {
         String shown = row.shown().isEmpty() ? "none" : seeds(row.shown());
         String invariants = (row.shown().isEmpty() ? "nothing" : checks(row.shown()))
-                + (row.ignored().isEmpty() ? "" : "; not counted: " + checks(row.ignored()) + " by " + seeds(row.ignored()));
+                + (row.ignored().isEmpty()
+                        ? ""
+                        : "; not counted: " + checks(row.ignored()) + " by " + seeds(row.ignored()));
         PlantedFault fault = row.fault();
         if (format == Format.markdown) {
             out.println(String.format(

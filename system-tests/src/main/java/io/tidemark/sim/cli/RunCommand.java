@@ -66,8 +66,8 @@ final class RunCommand implements Callable<Integer> {
                 .orElseThrow(() -> new ParameterException(spec.commandLine(), "--seeds takes A..B, such as 1..1000"));
         Plans plans = options.plans();
         SeedPool pool = new SeedPool(new SystemClock(), new SeedPool.Limits(threads, stopAfter));
-        RunReport report = pool.run(
-                range, seed -> new SimRun(plans.of(seed), Trace.OFF).run(), new Reporter(plans)::onResult);
+        RunReport report =
+                pool.run(range, seed -> new SimRun(plans.of(seed), Trace.OFF).run(), new Reporter(plans)::onResult);
         List<String> missed = options.isOrdinary() ? report.missed(RunReport.Floors.ORDINARY) : List.of();
         print(report, missed);
         if (!report.violations().isEmpty()) {

@@ -25,14 +25,16 @@ final class SearchSpaces {
 
     private static final SearchSpace GROUPS = workloads(1, 0, 0, 0).lacking("deletions");
     private static final SearchSpace TRANSACTIONS = workloads(0, 1, 0, 0).lacking("deletions");
-    private static final SearchSpace TIERS = workloads(0, 0, 1, 0).having("cleanup delete").lacking("deletions");
+    private static final SearchSpace TIERS =
+            workloads(0, 0, 1, 0).having("cleanup delete").lacking("deletions");
     private static final SearchSpace MIRRORS = workloads(0, 0, 0, 1);
 
     /** One step, which the condition makes an episode. */
     private static final SearchSpace EPISODE =
             PLAIN.steps(1).only(NETWORK, PROCESS, ZOOKEEPER, OPERATOR).lacking("deletions");
 
-    private static final SearchSpace ABSENCE = PLAIN.steps(1).only(PROCESS, OPERATOR).having("deletions");
+    private static final SearchSpace ABSENCE =
+            PLAIN.steps(1).only(PROCESS, OPERATOR).having("deletions");
 
     private SearchSpaces() {}
 
@@ -61,14 +63,16 @@ final class SearchSpaces {
             case JOIN_FROM_EPOCH_START, FOLLOWER_KEEPS_HIGH_WATERMARK ->
                 EPISODE.having("hold fetch-answer.*\n.*hold fetch .*\n.*hold fetch-answer.*\n.*transfer");
             case GROWTH_WHEN_PROPOSED, GATE_COUNTS_CONFIRMED -> EPISODE.inOrder("hold propose", "hold fetch-answer");
-            case REFUSAL_RAISES_EPOCH -> EPISODE.inOrder("zk-cut-replies", "zk-expire", "duplicate", "hold fetch-answer");
+            case REFUSAL_RAISES_EPOCH ->
+                EPISODE.inOrder("zk-cut-replies", "zk-expire", "duplicate", "hold fetch-answer");
             case PUSH_FOR_THIS_LIFE -> EPISODE.inOrder("hold push", "zk-expire", "crash");
             case WRITE_CHECKS_EPOCH -> EPISODE.inOrder("detection fast", "zk-cut controller", "crash controller");
             case LOWERED_MIN_ISR_CLEARS ->
                 PLAIN.only(PROCESS, OPERATOR).inOrder("brokers 3 min.insync.replicas 2", "crash", "crash", "min-isr 1");
             case PROPOSED_EPOCH_IS_LIVE -> SearchSpace.of(RareSequence.WIPED_WHILE_PROPOSED);
             case NEW_LOGS_NEW_INCARNATION, VOID_STAYS_ON_RECORD -> PLAIN.having("flush async", "power-loss 1 2 3");
-            case NEW_INCARNATION_LEAVES_ISR, STAYING_ENTRY_COPIED -> PLAIN.steps(2).only(DISK).having("wipe");
+            case NEW_INCARNATION_LEAVES_ISR, STAYING_ENTRY_COPIED ->
+                PLAIN.steps(2).only(DISK).having("wipe");
             case SYNC_COUNTS_FORCED -> PLAIN.having("flush sync");
             case CLEAN_BELOW_HW, CLEANER_KEEPS_QUIET_KEYS -> PLAIN.having("cleanup compact");
             case TERM_STARTS_FROM_ZOOKEEPER ->
@@ -175,8 +179,10 @@ final class SearchSpaces {
             case LOST_OBJECTS_ARE_NOTICED, LOSS_STOPS_EVICTION, LOST_PARTS_ARE_UPLOADED -> loss;
             case FOLLOWER_KEEPS_LAST_COPY, RESTART_ASKS_THE_STORE, LEVEL_FOLLOWER_NEEDS_NO_STORE ->
                 calm.having("finale absent-follower");
-            case LOSS_KEEPS_RECORDED_START, REPLICA_STORES_DELETION, NEW_TIER_OWES_NO_EVICTED, SWEEP_SKIPS_DELETED_KEYS ->
-                calm.having("finale gap");
+            case LOSS_KEEPS_RECORDED_START,
+                    REPLICA_STORES_DELETION,
+                    NEW_TIER_OWES_NO_EVICTED,
+                    SWEEP_SKIPS_DELETED_KEYS -> calm.having("finale gap");
             case OBJECT_IS_PUT_ONCE -> TIERS.only(STORE).having("flaky 120");
             default -> TIERS;
         };
@@ -193,15 +199,20 @@ final class SearchSpaces {
             case PROOF_NEEDS_LOG_END -> kafka.having("source stall");
             case FENCE_HOLDS_AT_APPEND -> link.having("mirror-of tidemark", "source stall");
             case SWITCH_NEEDS_ITS_PROOF -> kafka.having("link delay-switch");
-            case SWITCH_ABORTS_COPIED, FAILOVER_KEEPS_PRODUCERS -> kafka.steps(3).only(OPERATOR).having("link failover");
+            case SWITCH_ABORTS_COPIED, FAILOVER_KEEPS_PRODUCERS ->
+                kafka.steps(3).only(OPERATOR).having("link failover");
             case OFFSET_WITHIN_MIRROR, COMMITS_MOVE_GROUP -> kafka.having("link move-group");
             case SOURCE_EPOCH_IS_PASSED -> kafka.lacking("first-epoch 0");
             case UNCOPIED_SETTING_BLOCKS, UNCOPIED_SETTING_KEEPS_ALL ->
                 kafka.only(OPERATOR).having("link promote-unprotected");
             // These need the finale of a mirror that still copies.
-            case REMOVED_POSITION_FAILS, RESET_AWAITS_CONSUMERS, RESET_MOVES_OWN_OFFSETS, EPOCH_KEEPS_ITS_MARGIN, OWN_EPOCH_STAYS_OPEN,
-                    COPY_NEEDS_NO_SOURCE_START, PAUSE_RECHECKS_TOPIC_ID ->
-                kafka.steps(0).only().having("mirror-of kafka-2.8");
+            case REMOVED_POSITION_FAILS,
+                    RESET_AWAITS_CONSUMERS,
+                    RESET_MOVES_OWN_OFFSETS,
+                    EPOCH_KEEPS_ITS_MARGIN,
+                    OWN_EPOCH_STAYS_OPEN,
+                    COPY_NEEDS_NO_SOURCE_START,
+                    PAUSE_RECHECKS_TOPIC_ID -> kafka.steps(0).only().having("mirror-of kafka-2.8");
             default -> MIRRORS;
         };
     }

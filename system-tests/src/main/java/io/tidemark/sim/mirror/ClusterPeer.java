@@ -1,6 +1,5 @@
 package io.tidemark.sim.mirror;
 
-import io.tidemark.model.internal.Links;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.kafka.wire.Api;
@@ -15,6 +14,7 @@ import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.internal.Links;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.broker.RequestLayer;

@@ -1,7 +1,7 @@
 package io.tidemark.sim.plan;
 
-import io.tidemark.sim.plan.ZooKeeperFault.Restore.Way;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sim.plan.ZooKeeperFault.Restore.Way;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

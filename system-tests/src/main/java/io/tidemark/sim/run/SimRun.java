@@ -1,6 +1,5 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.excuse.NotJudgedException;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.partition.ReplicaSettings;
@@ -23,6 +22,7 @@ import io.tidemark.sim.client.WorkloadSettings.Keys;
 import io.tidemark.sim.excuse.Checked;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.excuse.Judged;
+import io.tidemark.sim.excuse.NotJudgedException;
 import io.tidemark.sim.groups.GroupWorkload;
 import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClientPlan;
@@ -235,7 +235,8 @@ public final class SimRun {
         cluster.healAndStart(LONGEST_DRAIN);
         striker.repairDamage();
         tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
-        cluster.await("moves have left nothing behind", () -> needsOperator() || striker.isOperatorDone(), LONGEST_DRAIN);
+        cluster.await(
+                "moves have left nothing behind", () -> needsOperator() || striker.isOperatorDone(), LONGEST_DRAIN);
         mirror.finish(this::needsOperator);
         isHistoryJudged = mirror.isHistoryJudged();
         if (!needsOperator()) {

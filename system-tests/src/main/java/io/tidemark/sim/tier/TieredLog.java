@@ -142,7 +142,8 @@ final class TieredLog {
         }
         if (stored.binding(recorded.tier().generation()) == null) {
             stored.ends()
-                    .forEach((generation, end) -> oracle.release(end > oracle.givenUp() && isPurged(generation) ? end : 0));
+                    .forEach((generation, end) ->
+                            oracle.release(end > oracle.givenUp() && isPurged(generation) ? end : 0));
         }
         onRecorded(recorded.tier());
         highestRecordedStart = Math.max(highestRecordedStart, recorded.tier().startOffset());

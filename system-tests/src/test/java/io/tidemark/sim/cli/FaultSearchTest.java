@@ -28,7 +28,8 @@ final class FaultSearchTest {
 
             assertThat(fault.planFrom(1))
                     .as(fault.name())
-                    .hasValueSatisfying(plan -> assertThat(options.plans().of(plan.seed())).isEqualTo(plan));
+                    .hasValueSatisfying(
+                            plan -> assertThat(options.plans().of(plan.seed())).isEqualTo(plan));
         }
     }
 

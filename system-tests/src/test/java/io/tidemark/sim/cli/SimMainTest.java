@@ -151,7 +151,8 @@ final class SimMainTest {
     void shouldRefuseAnUnknownFaultAmongOthersAndAMixWithASequence() {
         assertThat(execute("faults", "--only", "truncation,nothing")).isEqualTo(64);
         assertThat(err.toString()).contains("unknown planted fault \"nothing\"");
-        assertThat(execute("replay", "1", "--sequence", "LOST_DECISIONS", "--steps", "2")).isEqualTo(64);
+        assertThat(execute("replay", "1", "--sequence", "LOST_DECISIONS", "--steps", "2"))
+                .isEqualTo(64);
         assertThat(err.toString()).contains("--sequence fixes the plan");
     }
 

@@ -186,7 +186,8 @@ final class MirrorChecksTest {
         others.forEach(id -> cluster.cut(id, deposed));
         cluster.cutFromZooKeeper(deposed);
         cluster.pause(deposed);
-        rig.await("another leads", () -> cluster.leader().filter(others::contains).isPresent());
+        rig.await(
+                "another leads", () -> cluster.leader().filter(others::contains).isPresent());
         rig.write(2);
         EpochReader reader = rig.startReader(-1, -1);
         rig.await("all is read", () -> reader.position() == 7);

@@ -109,7 +109,8 @@ final class RestoreRunTest {
                 .as("seed %d", seed)
                 .containsExactlyElementsOf(
                         switch (sequence) {
-                            case STALE_LEADER_WRITES, STALE_LEADER_IDLES, STALE_COORDINATOR -> List.of(Excuse.UNDETECTED_RESTORE);
+                            case STALE_LEADER_WRITES, STALE_LEADER_IDLES, STALE_COORDINATOR ->
+                                List.of(Excuse.UNDETECTED_RESTORE);
                             case AHEAD_OF_CLOCK -> List.of(Excuse.STOPPED_MIRROR);
                             default -> List.<Excuse>of();
                         });

@@ -27,7 +27,8 @@ final class WrittenPlans {
 
     /** The same, in a run that has used the excuse before its violation. */
     static void assertFoundAfter(Excuse used, SafetyRule waived, String check, String plan) {
-        assertFound(waived, check, written(plan), (run, result) -> run.usedExcuses().contains(used));
+        assertFound(
+                waived, check, written(plan), (run, result) -> run.usedExcuses().contains(used));
     }
 
     static void assertFound(
@@ -45,7 +46,9 @@ final class WrittenPlans {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + check + " in " + SEEDS + " seeds"));
 
-        assertThat(new SimRun(plans.apply(seed, SafetyRules.ALL), Trace.OFF).run()).as("seed %d without the fault", seed).isInstanceOf(RunResult.Clean.class);
+        assertThat(new SimRun(plans.apply(seed, SafetyRules.ALL), Trace.OFF).run())
+                .as("seed %d without the fault", seed)
+                .isInstanceOf(RunResult.Clean.class);
     }
 
     static RunResult run(long seed, String plan) {

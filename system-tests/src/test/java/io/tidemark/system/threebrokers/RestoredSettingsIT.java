@@ -1,17 +1,17 @@
 package io.tidemark.system.threebrokers;
 
-import io.tidemark.model.TopicPartition;
-import io.tidemark.client.net.Wire;
-import io.tidemark.client.consumer.ConsumerConfig;
-import io.tidemark.client.consumer.Consumer;
 import static io.tidemark.system.threebrokers.ThreeBrokersIT.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Tidemark;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerConfig;
+import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,7 +104,11 @@ final class RestoredSettingsIT extends CommandsIT {
     }
 
     private int records(String topic) {
-        return Reading.of(brokers.bootstrap(), topic, partition -> logStart(topic), new TreeMap<>(Map.of(0, RECORDS - 1L)))
+        return Reading.of(
+                        brokers.bootstrap(),
+                        topic,
+                        partition -> logStart(topic),
+                        new TreeMap<>(Map.of(0, RECORDS - 1L)))
                 .partition(0)
                 .size();
     }

@@ -90,7 +90,8 @@ final class Recorder {
 
     /** Empty if the partition's state has all. */
     Optional<TierReport> report() {
-        boolean hasHadParts = hasFoundParts || partition.tier().hasHadParts()
+        boolean hasHadParts = hasFoundParts
+                || partition.tier().hasHadParts()
                 || partition.tier().range().filter(range -> range.hasRecords()).isPresent();
         return overdueStart > 0 || (hasHadParts && !applied.hasHadParts())
                 ? Optional.of(new TierReport(

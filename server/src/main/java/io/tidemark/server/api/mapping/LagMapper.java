@@ -33,7 +33,9 @@ public final class LagMapper {
         }
         return request.getPositionsList().stream()
                 .map(each -> new Position(
-                        AdminMapper.fromWire(each.getPartition()), TopicId.parse(each.getTopicId()), each.getOffset(),
+                        AdminMapper.fromWire(each.getPartition()),
+                        TopicId.parse(each.getTopicId()),
+                        each.getOffset(),
                         each.hasLeaderEpoch() ? each.getLeaderEpoch() : -1))
                 .toList();
     }
