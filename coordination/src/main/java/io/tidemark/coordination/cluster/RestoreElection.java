@@ -78,10 +78,14 @@ final class RestoreElection {
                 .toList();
     }
 
-    private static void add(ClusterDraft draft, PartitionState partition) {
+    /** The state is modelled on the partition in front of it, whose log start would delete this one's records. */
+    private static void add(ClusterDraft draft, PartitionState modelled) {
+        Topic topic =
+                Objects.requireNonNull(draft.topics().get(modelled.partition().topic()));
+        PartitionState partition = modelled.withTier(TierChange.ofNewPartition(draft, topic, modelled.leaderEpoch()))
+                .withMirror(MirrorSteps.ofRecoveredPartition(modelled.mirror()));
         SortedMap<Integer, VersionedState> added = new TreeMap<>();
         added.put(partition.partition().partition(), new VersionedState(partition, 0));
-        draft.addPartitions(
-                Objects.requireNonNull(draft.topics().get(partition.partition().topic())), added);
+        draft.addPartitions(topic, added);
     }
 }

@@ -8,11 +8,13 @@ import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ElectionType;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** A controller on a restored ZooKeeper, whose backup has one partition on brokers 1, 2, 3 with broker 1 as leader. */
@@ -120,6 +123,27 @@ final class RestoreElectionTest {
         assertThat(partition(ADDED).hasLeader()).isTrue();
         assertThat(partition(third).leader()).isEqualTo(3);
         assertThat(partition(third).leaderEpoch()).isGreaterThan(4);
+    }
+
+    // Fails if: the recovered partition keeps the tier or mirror state of the one in front of it
+    @Test
+    void shouldGiveARecoveredPartitionNoOffsetsOfAnother() {
+        hold(2, ADDED, 0, 10);
+        restore(ClusterMark.NONE);
+        ClusterDraft draft = new ClusterDraft(state, SafetyRules.ALL);
+        draft.put(RestoreFence.raised(partition(PARTITION), 0)
+                .withTier(new TierState(1, -1, 70, true))
+                .withMirror(MirrorSteps.restored(MirrorState.copying("old", new UUID(1, 1), 0))
+                        .truncatedFrom(90)));
+        state = draft.decide().next();
+
+        start(1, 2, 3);
+
+        assertThat(partition(PARTITION).tier().startOffset()).isEqualTo(70);
+        assertThat(partition(ADDED).tier())
+                .isEqualTo(new TierState(1, partition(ADDED).leaderEpoch()));
+        assertThat(partition(ADDED).mirror().mode()).isEqualTo(MirrorState.Mode.STOPPED);
+        assertThat(partition(ADDED).mirror().removedBelow()).isZero();
     }
 
     @Test
