@@ -44,6 +44,14 @@ public final class ClusterLags {
         return view.get().partition(partition).map(PartitionState::mirror).orElse(MirrorState.NONE);
     }
 
+    /** Whether this broker knows the partition in a lower leader epoch than the position's. A mirror may lag behind its source's epochs. */
+    boolean hasFutureEpoch(Position position) {
+        return view.get()
+                .partition(position.partition())
+                .filter(state -> !state.mirror().isMirror() && state.leaderEpoch() < position.leaderEpoch())
+                .isPresent();
+    }
+
     /** Confined to the loop. */
     private final class Round {
         private final Map<Position, Lag> lags = new HashMap<>();

@@ -48,7 +48,7 @@ public final class LagSampler {
                 .toList();
         lags.measure(positions, found -> {
             latest = LagSample.of(clock.wallMs(), interval, groups, found);
-            findings = beyondEnd.find(groups, found, lags::mirror);
+            findings = beyondEnd.find(groups, found, lags::mirror, lags::hasFutureEpoch);
             start(interval);
         });
     }

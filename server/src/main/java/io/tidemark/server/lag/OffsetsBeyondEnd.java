@@ -9,12 +9,12 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * reported when its partition has grown past it, until the group commits again. Not thread-safe.
  */
 final class OffsetsBeyondEnd {
-    /** One entry for each of the last findings. */
+    /** At most one entry for each of the last findings. */
     private Map<Key, Sighting> sightings = new HashMap<>();
 
     private record Key(String group, Position position) {}
@@ -35,24 +35,31 @@ final class OffsetsBeyondEnd {
 
     /** @param lags of every position, measured after the offsets were read */
     List<Finding> find(
-            SortedMap<String, Summary> groups, Map<Position, Lag> lags, Function<TopicPartition, MirrorState> mirrors) {
-        Map<Key, Sighting> next = new LinkedHashMap<>();
+            SortedMap<String, Summary> groups,
+            Map<Position, Lag> lags,
+            Function<TopicPartition, MirrorState> mirrors,
+            Predicate<Position> hasFutureEpoch) {
+        Map<Key, Sighting> next = new HashMap<>();
+        List<Finding> found = new ArrayList<>();
         groups.forEach((group, summary) -> {
             for (Position position : Position.of(summary.offsets())) {
+                if (found.size() == LagSample.MAX_ROWS) {
+                    return;
+                }
                 Key key = new Key(group, position);
                 Offset offset = Objects.requireNonNull(summary.offsets().get(position.partition()));
-                long end = end(Objects.requireNonNull(lags.get(position)), summary);
-                Sighting sighting = after(sightings.get(key), offset, end);
-                if (sighting != null
-                        && !awaitsCopy(offset, mirrors.apply(position.partition()))
-                        && next.size() < LagSample.MAX_ROWS) {
+                Lag lag = Objects.requireNonNull(lags.get(position));
+                Sighting sighting = after(sightings.get(key), offset, end(lag, summary));
+                // This broker's metadata may be behind, so the leader must not know the epoch either.
+                if (lag.error() == ErrorCode.NONE && lag.epochEnd() == Lag.UNKNOWN && hasFutureEpoch.test(position)) {
+                    found.add(futureEpoch(Escapes.shellWord(group), position));
+                } else if (sighting != null && !awaitsCopy(offset, mirrors.apply(position.partition()))) {
                     next.put(key, sighting);
+                    found.add(finding(Escapes.shellWord(group), position, sighting.end()));
                 }
             }
         });
         sightings = next;
-        List<Finding> found = new ArrayList<>();
-        next.forEach((key, seen) -> found.add(finding(Escapes.shellWord(key.group()), key.position(), seen.end())));
         return List.copyOf(found);
     }
 
@@ -82,8 +89,7 @@ final class OffsetsBeyondEnd {
     }
 
     private static Finding finding(String group, Position position, long end) {
-        String partition =
-                position.partition().topic() + "/" + position.partition().partition();
+        String partition = name(position.partition());
         return new Finding(
                 Finding.Kind.OFFSET_BEYOND_END,
                 partition,
@@ -91,5 +97,22 @@ final class OffsetsBeyondEnd {
                         + ", which ended at " + end + ", so it may skip new records; stop its consumers and run:"
                         + " tidemark group seek " + group + " --topic " + partition + " --to " + end
                         + " (or an earlier offset, if records were written since the loss)");
+    }
+
+    /** Kafka's Java consumer ignores all metadata below the epoch of its committed offset, so it finds no leader. */
+    private static Finding futureEpoch(String group, Position position) {
+        String partition = name(position.partition());
+        return new Finding(
+                Finding.Kind.OFFSET_BEYOND_END,
+                partition,
+                "group " + group + " has committed offset " + position.offset() + " of " + partition
+                        + " with leader epoch " + position.leaderEpoch() + ", which the partition has not reached,"
+                        + " so it may read nothing or skip records; if the topic was deleted and created again,"
+                        + " stop the group's consumers and run: tidemark group seek " + group + " --topic " + partition
+                        + " --to earliest");
+    }
+
+    private static String name(TopicPartition partition) {
+        return partition.topic() + "/" + partition.partition();
     }
 }

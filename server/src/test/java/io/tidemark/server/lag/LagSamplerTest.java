@@ -46,6 +46,7 @@ final class LagSamplerTest {
     private final List<Runnable> lateResponses = new ArrayList<>();
     private final OffsetsBeyondEnd beyondEnd = new OffsetsBeyondEnd();
     private boolean secondHangs;
+    private long epochEnd = Lag.UNKNOWN;
     private final LagSampler sampler =
             new LagSampler(coordinator(), new ClusterLags(metadata::view, this::measure, loop), loop, clock);
 
@@ -212,6 +213,29 @@ final class LagSamplerTest {
                 .satisfies(finding -> assertThat(finding.text()).contains("orders/1 --to 9990 "));
     }
 
+    // Fails if: a late commit for a deleted topic is missed once the new one has grown, or the advice skips new records
+    @Test
+    void shouldReportAnEpochThatNeitherMetadataNorTheLeaderKnows() {
+        int current = States.partition(0, 1, 1, 1).leaderEpoch();
+        sampler.start(INTERVAL);
+        group("g");
+        commit(0, new Offset(8, current + 1, "", 0, States.TOPIC_ID));
+        commit(1, new Offset(END + 8, current + 1, "", 0, States.TOPIC_ID));
+        commit(2, new Offset(8, current, "", 0, States.TOPIC_ID));
+        commit(3, new Offset(8, current + 1, "", 0, States.TOPIC_ID));
+        loops.advance(INTERVAL);
+
+        assertThat(sampler.findings())
+                .allSatisfy(each -> assertThat(each.text()).endsWith(each.subject() + " --to earliest"))
+                .extracting(Finding::subject)
+                .containsExactly("orders/0", "orders/1");
+
+        epochEnd = END;
+        commit(1, new Offset(0, -1, "", 1, States.TOPIC_ID));
+        loops.advance(INTERVAL);
+        assertThat(sampler.findings()).isEmpty();
+    }
+
     private void commit(int partition, Offset offset) {
         groups.get("g").offsets().put(new TopicPartition("orders", partition), offset);
     }
@@ -226,7 +250,7 @@ final class LagSamplerTest {
     private List<Finding> findings(Lag lag, MirrorState mirror) {
         Map<Position, Lag> lags = new HashMap<>();
         Position.of(groups.get("g").offsets()).forEach(each -> lags.put(each, lag));
-        return beyondEnd.find(groups, lags, partition -> mirror);
+        return beyondEnd.find(groups, lags, partition -> mirror, position -> false);
     }
 
     private List<String> nextSeries() {
@@ -260,7 +284,8 @@ final class LagSamplerTest {
             BrokerRegistration leader, List<Position> positions, Duration readTime, Consumer<List<Lag>> callback) {
         requests.add(positions.size() + " positions to " + leader.id());
         Runnable respond = () -> callback.accept(positions.stream()
-                .map(each -> new Lag(ErrorCode.NONE, 0, END, END - each.offset(), 100 * (END - each.offset())))
+                .map(each -> END - each.offset())
+                .map(behind -> new Lag(ErrorCode.NONE, 0, END, behind, 100 * behind, Lag.UNKNOWN, epochEnd))
                 .toList());
         if (secondHangs && leader.id() == 2) {
             lateResponses.add(respond);
