@@ -271,8 +271,7 @@ final class LostObjectsTest {
         assertThat(one.log().startOffset()).isEqualTo(30);
     }
 
-    // Fails if: a leader that has lost records restarts at the tier end while only the bucket shows that there are
-    // parts
+    // Fails if: a leader that has lost records restarts at the tier end while only the bucket knows of parts
     @Test
     void shouldRestartAtTheTierEndOnlyOnceThePartsAreRecorded() {
         rig.controller = Controller.UNREACHABLE;

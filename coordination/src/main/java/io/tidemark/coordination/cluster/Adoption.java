@@ -137,8 +137,7 @@ final class Adoption {
      */
     private static long firstEpoch(ClusterDraft draft, Topic topic, StrayCopies copies) {
         long gap = (1L + draft.controllerEpoch() / EPOCH_MARGIN) * EPOCH_MARGIN;
-        // The backup's topic of that name may have been led at the clock's floor, and some clients ignore a lower
-        // epoch.
+        // The backup's topic of that name may have been at the clock's floor, and some clients ignore lower epochs.
         boolean mayReplace = topic.partitions().isEmpty() && !TopicNames.isInternal(topic.name());
         int used =
                 mayReplace ? Math.max(copies.highestEpoch(), ClockFloors.epoch(draft.wallMs())) : copies.highestEpoch();

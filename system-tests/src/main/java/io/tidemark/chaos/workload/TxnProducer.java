@@ -116,8 +116,7 @@ public final class TxnProducer implements Runnable {
     }
 
     private Ending drawEnding() {
-        // A run needs a fenced producer. With few transactions, chance alone may give none, or only one that a fault
-        // spoils.
+        // A run needs a fenced producer. With few transactions, chance may give none, or one that a fault spoils.
         if (++drawn % FIRST_FENCE_EVERY == 0 && !wasFenced) {
             return Ending.FENCE;
         }

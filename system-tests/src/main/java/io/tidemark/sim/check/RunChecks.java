@@ -426,8 +426,7 @@ public final class RunChecks {
         each.giveUp(step.after());
         isUndetected &= !(step.after().hasLeader() && witnessed.contains(step.partition()));
         boolean isAdoption = step.kind() == StateStep.Kind.CREATED && each.isRecordStale();
-        // An adoption never begins in epoch 0. The checks know a partition by its name, so they cannot follow both
-        // topics.
+        // No adoption begins in epoch 0. The checks know a partition by its name, so they cannot follow both topics.
         boolean isReplaced = isAdoption
                 && step.after().leaderEpoch() == 0
                 && TopicNames.isInternal(step.partition().topic());
