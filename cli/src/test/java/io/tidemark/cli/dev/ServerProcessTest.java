@@ -2,6 +2,7 @@ package io.tidemark.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.support.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,10 @@ final class ServerProcessTest {
                 .start();
         try {
             long pid = Long.parseLong(parent.inputReader().readLine());
+            // Until its exec, the shell would reap the child.
+            assertThat(Pause.until(
+                            () -> !parent.info().commandLine().orElse(MARK).contains(MARK), Duration.ofMinutes(1)))
+                    .isTrue();
             ServerProcess process = new ServerProcess(pid, MARK);
             assertThat(process.isAlive()).isTrue();
 
