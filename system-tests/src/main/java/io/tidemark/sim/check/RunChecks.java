@@ -191,7 +191,7 @@ public final class RunChecks {
         isUndetected = true;
         witnesses.clear();
         witnesses.addAll(canTell);
-        observed.brokerIds().stream().filter(id -> !canTell.contains(id)).forEach(stale::add);
+        observed.brokerIds().stream().filter(id -> !canTell.contains(id)).forEach(id -> stale.add(id));
     }
 
     /** The first witness has registered. No state that is recorded from now on is excused as unaware, whether or not a fence follows. */
