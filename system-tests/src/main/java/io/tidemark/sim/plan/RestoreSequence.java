@@ -5,7 +5,6 @@ import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.SafetyRules;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Restores of ZooKeeper in which one mechanism of docs/recovery.md is all that prevents a violation. Drawn faults rarely line up so. */
 public enum RestoreSequence {
@@ -173,13 +172,7 @@ public enum RestoreSequence {
     /** The seed decides the flush mode and the latencies. */
     public SimPlan plan(long seed, SafetyRules rules) {
         String flush = new SeededRandomness(seed).fork("flush").pick(List.of("sync", "async"));
-        String text = "seed " + seed + "\nbrokers 3 min.insync.replicas 1 session 1s lag 600ms flush " + flush + "\n"
-                + rules.waived().stream().map(rule -> "without " + rule + "\n").collect(Collectors.joining())
-                + statements;
-        PlanText.Parsed parsed = PlanText.parse(text);
-        if (parsed instanceof PlanText.Parsed.Plan read) {
-            return read.plan();
-        }
-        throw new IllegalStateException(this + ": " + parsed);
+        String shape = "brokers 3 min.insync.replicas 1 session 1s lag 600ms flush " + flush + "\n";
+        return RareSequence.planOf(shape + statements, seed, rules);
     }
 }
