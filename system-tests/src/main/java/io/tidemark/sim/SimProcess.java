@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.QuotaStore;
@@ -97,7 +98,7 @@ public final class SimProcess {
                 metadata,
                 new Notes(),
                 new HealthChecks(environment.clock(), environment.registry()));
-        List<BrokerFeature> features = List.of(new TierFeature(context), new MirrorFeature(context, Optional.empty()));
+        List<BrokerFeature> features = List.of(new TierFeature(context), new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, started -> {}, this::onStartFailure);
     }
 

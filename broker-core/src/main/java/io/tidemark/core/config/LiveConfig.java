@@ -1,5 +1,7 @@
 package io.tidemark.core.config;
 
+import io.tidemark.model.internal.AutopilotSettings;
+import java.util.stream.Stream;
 import io.tidemark.core.config.TopicKeys.Setting;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
@@ -26,7 +28,7 @@ public final class LiveConfig {
             .doc("Whether retention and compaction leave users' topics alone; a restore of ZooKeeper sets it.");
 
     /** The keys that a broker's file cannot set. They are listed only where they are set. */
-    static final ConfigDef WITHOUT_FILE = ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED));
+    static final ConfigDef WITHOUT_FILE = ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED)).with(AutopilotKeys.ALL);
 
     /** What the controller reads or sets. */
     private static final List<ConfigKey<?>> CLUSTER_ONLY =
@@ -39,7 +41,7 @@ public final class LiveConfig {
 
     /** The narrowest source at which a broker's key can be set: BROKER, CLUSTER or FILE. */
     public static Source scope(String key) {
-        if (CLUSTER_ONLY.stream().anyMatch(each -> each.name().equals(key))) {
+        if (Stream.concat(CLUSTER_ONLY.stream(), AutopilotKeys.ALL.stream()).anyMatch(each -> each.name().equals(key))) {
             return Source.CLUSTER;
         }
         if (ReplicationThrottle.KEYS.find(key).isPresent()) {
@@ -102,6 +104,11 @@ public final class LiveConfig {
                         .orElse(setsMinIsr ? Integer.MAX_VALUE : file.minInsyncReplicas()),
                 given.given(TopicKeys.UNCLEAN_LEADER_ELECTION.broker())
                         .orElse(!setsUnclean && file.uncleanLeaderElection()));
+    }
+
+    /** The autopilot's settings under these overrides. Not part of the API. */
+    public static AutopilotSettings autopilot(BrokerPolicy policy) {
+        return AutopilotKeys.of(policy);
     }
 
     /** Every documented key of a broker, by name, then the other keys of its overrides; {@code file} is what it was started with. */

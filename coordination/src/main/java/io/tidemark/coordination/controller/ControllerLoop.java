@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.coordination.internal.BrokerVerdicts;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterMachine;
@@ -55,6 +56,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private @Nullable HealthMonitor monitor;
     private SortedMap<Integer, Impairment> impairments = new TreeMap<>();
     private SortedMap<Integer, StoreReport> stores = new TreeMap<>();
+    private final BrokerVerdicts verdicts = new BrokerVerdicts();
     private volatile @Nullable StoreAccess store;
     private @Nullable BrokerWatch<BrokerRegistration> brokers;
     private @Nullable DeadBrokers deadBrokers;
@@ -130,6 +132,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
     /** Lets the monitor cover the store of tiered topics. Call before {@link #monitorHealth}. Not part of the API. */
     public void monitorStore(StoreAccess access) {
         store = access;
+    }
+
+    /** Which brokers this one finds silent or slow, whether or not it is the controller. Not part of the API. */
+    public BrokerVerdicts verdicts() {
+        return verdicts;
     }
 
     @Nullable
