@@ -7,6 +7,7 @@ import io.tidemark.wire.store.v1.HealthReportNode;
 import io.tidemark.wire.store.v1.StoredFinding;
 import io.tidemark.wire.store.v1.StoredStoreReport;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,13 +18,23 @@ import java.util.stream.Stream;
  *
  * @param findings by broker id; a healthy broker has no entry
  * @param store not part of the API
+ * @param silent by broker id, the nonce of each process that has been silent for the short limit
  */
-public record HealthReport(SortedMap<Integer, Finding> findings, StoreReport store) {
+public record HealthReport(
+        SortedMap<Integer, Finding> findings,
+        StoreReport store,
+        SortedMap<Integer, Long> silent) {
     /** The report of a broker that has no node. */
     public static final HealthReport EMPTY = new HealthReport(new TreeMap<>());
 
     public HealthReport {
         findings = Collections.unmodifiableSortedMap(new TreeMap<>(findings));
+        silent = Collections.unmodifiableSortedMap(new TreeMap<>(silent));
+    }
+
+    /** With no silent broker. */
+    public HealthReport(SortedMap<Integer, Finding> findings, StoreReport store) {
+        this(findings, store, new TreeMap<>());
     }
 
     /** With nothing to tell about the store. */
@@ -51,6 +62,16 @@ public record HealthReport(SortedMap<Integer, Finding> findings, StoreReport sto
                 .map(Finding::symptom);
     }
 
+    /** Whether it reports that process as silent. */
+    public boolean findsSilent(BrokerRegistration broker) {
+        return Objects.equals(silent.get(broker.id()), broker.processNonce());
+    }
+
+    /** A copy with other silent brokers. */
+    public HealthReport withSilent(SortedMap<Integer, Long> processes) {
+        return new HealthReport(findings, store, processes);
+    }
+
     /** The text of the node. */
     public String encode() {
         HealthReportNode.Builder node = HealthReportNode.newBuilder().setVersion(ZkMessages.VERSION);
@@ -66,6 +87,7 @@ public record HealthReport(SortedMap<Integer, Finding> findings, StoreReport sto
                     .addAllWitnessed(store.witnessed())
                     .addAllSuccessors(store.successors());
         }
+        node.putAllSilent(silent);
         return ZkJson.print(node.build(), ZkCodec.NOTHING_CARRIED);
     }
 
@@ -82,7 +104,10 @@ public record HealthReport(SortedMap<Integer, Finding> findings, StoreReport sto
                 .forEach((id, stored) -> Stream.of(Symptom.values())
                         .filter(symptom -> symptom.name().equals(stored.getSymptom()))
                         .forEach(symptom -> findings.put(id, new Finding(stored.getProcessNonce(), symptom))));
-        return new HealthReport(findings, storeOf(node.getStore()));
+        return new HealthReport(
+                findings,
+                storeOf(node.getStore()),
+                new TreeMap<>(node.getSilentMap()));
     }
 
     private static StoreReport storeOf(StoredStoreReport stored) {
