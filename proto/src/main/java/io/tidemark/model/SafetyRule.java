@@ -554,7 +554,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I27, G1 to G6, T1 to T7, F1, F2, Q1, R1 to R10 and M1 to M8). */
+    /** The rule of {@code docs/rules.md} that this belongs to, such as I7 or A2. */
     public String rule() {
         return rule;
     }

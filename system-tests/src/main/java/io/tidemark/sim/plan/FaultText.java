@@ -1,6 +1,7 @@
 package io.tidemark.sim.plan;
 
 import io.tidemark.core.io.FileOperation;
+import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.sim.HangingPart;
 import io.tidemark.sim.MessageKind;
@@ -64,6 +65,7 @@ public final class FaultText {
         for (OperatorRequest.Plain request : OperatorRequest.Plain.values()) {
             readers.put(request.text(), w -> request);
         }
+        readers.put("autopilot-mode", w -> new OperatorRequest.AutopilotMode(w.oneOf(Mode.values(), AutopilotPlan::word)));
         readers.put("deletions", FaultText::deletions);
         readers.put("reassign", FaultText::reassign);
         readers.put("reassign-all", w -> new MoveRequest.ReassignAll(reassign(w)));

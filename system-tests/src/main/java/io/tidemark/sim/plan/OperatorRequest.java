@@ -1,5 +1,6 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.model.AutopilotStatus.Mode;
 import java.util.Locale;
 
 /** What an operator asks of the cluster. */
@@ -67,6 +68,14 @@ public sealed interface OperatorRequest extends SimFault {
         public String text() {
             return "deletions kept " + keptMs + "ms wait " + waitMs + "ms until " + untilMs + "ms"
                     + (finale == Finale.NONE ? "" : " then " + finale.text());
+        }
+    }
+
+    /** Sets {@code autopilot.mode}. */
+    record AutopilotMode(Mode mode) implements OperatorRequest {
+        @Override
+        public String text() {
+            return "autopilot-mode " + AutopilotPlan.word(mode);
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
  * racks 2                                               # of brokers and consumers; otherwise none
  * tiering part 400 block 150 page 3 catch-up 900 cache 8192 upload 50ms local 1 0ms
  * mirror-of kafka-4 first-epoch 0 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
+ * autopilot on gone 1000ms settle 500ms throttle 5000 silence 0ms slow 0ms
  * without FETCH_IN_ONE_EPOCH                            # a planted fault; any number of these
  * client 0 acks all idempotence off partition 0 rate 5  # records a second
  * quota at 100ms each client produce 300 fetch 0        # bytes a second; 0 for no quota
@@ -65,6 +66,7 @@ public final class PlanText {
         }
         plan.tiering().ifPresent(tiering -> line(text, tiering.text()));
         plan.mirroring().ifPresent(mirroring -> line(text, mirroring.text()));
+        plan.autopilot().ifPresent(autopilot -> line(text, autopilot.text()));
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
@@ -117,6 +119,7 @@ public final class PlanText {
         private int racks;
         private Optional<TierPlan> tiering = Optional.empty();
         private Optional<MirrorPlan> mirroring = Optional.empty();
+        private Optional<AutopilotPlan> autopilot = Optional.empty();
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
@@ -133,7 +136,8 @@ public final class PlanText {
                     racks,
                     quotas,
                     tiering,
-                    mirroring);
+                    mirroring,
+                    autopilot);
         }
 
         void read(Words words) {
@@ -147,6 +151,8 @@ public final class PlanText {
                 tiering = Optional.of(TierPlan.read(words));
             } else if (words.take("mirror-of")) {
                 mirroring = Optional.of(MirrorPlan.read(words));
+            } else if (words.take("autopilot")) {
+                autopilot = Optional.of(AutopilotPlan.read(words));
             } else if (words.take("without")) {
                 waived.add(words.oneOf(SafetyRule.values(), SafetyRule::name));
             } else if (words.take("client")) {

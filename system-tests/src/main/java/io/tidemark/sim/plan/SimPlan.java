@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param quotas in the order of their times
  * @param tiering empty if brokers have no store
  * @param mirroring empty unless the topic is a mirror; then there are no clients, members or transactions
+ * @param autopilot empty if it has its default settings
  */
 public record SimPlan(
         long seed,
@@ -37,7 +38,8 @@ public record SimPlan(
         int racks,
         List<QuotaStep> quotas,
         Optional<TierPlan> tiering,
-        Optional<MirrorPlan> mirroring) {
+        Optional<MirrorPlan> mirroring,
+        Optional<AutopilotPlan> autopilot) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -58,6 +60,7 @@ public record SimPlan(
                 1,
                 0,
                 List.of(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -130,6 +133,16 @@ public record SimPlan(
         return with(copy -> copy.mirroring = other);
     }
 
+    /** The same with other settings of the autopilot. */
+    public SimPlan withAutopilot(Optional<AutopilotPlan> other) {
+        return with(copy -> copy.autopilot = other);
+    }
+
+    /** The same on another cluster. */
+    public SimPlan withShape(ClusterShape other) {
+        return with(copy -> copy.shape = other);
+    }
+
     private SimPlan with(Consumer<Copy> change) {
         Copy copy = new Copy();
         change.accept(copy);
@@ -137,6 +150,7 @@ public record SimPlan(
     }
 
     private final class Copy {
+        ClusterShape shape = SimPlan.this.shape;
         List<TimedFault> faults = SimPlan.this.faults;
         List<ClientPlan> clients = SimPlan.this.clients;
         long lengthMs = SimPlan.this.lengthMs;
@@ -147,6 +161,7 @@ public record SimPlan(
         List<QuotaStep> quotas = SimPlan.this.quotas;
         Optional<TierPlan> tiering = SimPlan.this.tiering;
         Optional<MirrorPlan> mirroring = SimPlan.this.mirroring;
+        Optional<AutopilotPlan> autopilot = SimPlan.this.autopilot;
 
         SimPlan plan() {
             return new SimPlan(
@@ -162,7 +177,8 @@ public record SimPlan(
                     racks,
                     quotas,
                     tiering,
-                    mirroring);
+                    mirroring,
+                    autopilot);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.TimeSearches;
+import io.tidemark.sim.autopilot.AutopilotSwitch;
 import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.DiskFault;
@@ -368,6 +369,8 @@ final class FaultStriker {
         } else if (request instanceof OperatorRequest.MinIsr minIsr) {
             others++;
             levers.minInsyncReplicas(minIsr.replicas());
+        } else if (request instanceof OperatorRequest.AutopilotMode change) {
+            AutopilotSwitch.askFor(cluster, change.mode());
         } else if (request == OperatorRequest.Plain.ALLOW_UNCLEAN) {
             levers.allowUnclean();
         } else if (request == OperatorRequest.Plain.ELECT_UNCLEAN) {

@@ -11,6 +11,7 @@ import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Topics;
 import io.tidemark.sim.Trace;
+import io.tidemark.sim.autopilot.AutopilotSwitch;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.ClientObserver;
 import io.tidemark.sim.client.ClientSite;
@@ -162,6 +163,7 @@ public final class SimRun {
         try {
             transactions.configure(plan);
             cluster.startAll(STARTED);
+            plan.autopilot().ifPresent(autopilot -> AutopilotSwitch.configure(cluster, autopilot));
             tiers.ifPresent(TierWorkload::prepare);
             mirrors.ifPresentOrElse(this::playMirror, this::play);
         } catch (NotJudgedException e) {

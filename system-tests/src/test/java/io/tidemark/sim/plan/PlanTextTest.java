@@ -8,6 +8,7 @@ import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.Acks;
+import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
@@ -67,6 +68,7 @@ final class PlanTextTest {
             OperatorRequest.Plain.ELECT_UNCLEAN,
             OperatorRequest.Plain.SEARCH_BY_TIME,
             new OperatorRequest.MinIsr(1),
+            new OperatorRequest.AutopilotMode(Mode.REPAIR),
             new MoveRequest.Reassign(List.of(3, 1), 2_000),
             new MoveRequest.ReassignAll(new MoveRequest.Reassign(List.of(2), 0)),
             new MoveRequest.AlterBroker(BrokerAction.DRAIN, 2),
