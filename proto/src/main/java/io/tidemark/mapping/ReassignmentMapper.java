@@ -122,7 +122,8 @@ public final class ReassignmentMapper {
                         .toList());
     }
 
-    private static PlannedMove planned(PartitionMove move) {
+    /** The message of one move. */
+    public static PlannedMove planned(PartitionMove move) {
         return PlannedMove.newBuilder()
                 .setTopicId(move.topicId().toString())
                 .setPartition(AdminMapper.toWire(move.partition()))
@@ -132,7 +133,8 @@ public final class ReassignmentMapper {
                 .build();
     }
 
-    private static PartitionMove move(PlannedMove wire) {
+    /** One move; throws {@link IllegalArgumentException} if it is malformed. */
+    public static PartitionMove move(PlannedMove wire) {
         return new PartitionMove(
                 TopicId.parse(wire.getTopicId()),
                 AdminMapper.fromWire(wire.getPartition()),

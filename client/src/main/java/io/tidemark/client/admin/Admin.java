@@ -13,6 +13,7 @@ import io.tidemark.client.net.Wire;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.AdoptedTopic;
+import io.tidemark.model.AutopilotStatus;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
@@ -383,6 +384,15 @@ public final class Admin implements AutoCloseable {
     /** Lists all reassignments that the controller retains, including finished ones. */
     public CompletableFuture<List<ReassignmentStatus>> listReassignments() {
         return calls.ask(AdminRequests.listReassignments());
+    }
+
+    /**
+     * Returns what the autopilot does, advises and has done. Fails with INVALID_REQUEST if the controller's version has no autopilot.
+     *
+     * @param withPlan whether to include the advised moves
+     */
+    public CompletableFuture<AutopilotStatus> describeAutopilot(boolean withPlan) {
+        return calls.askController(AdminRequests.describeAutopilot(withPlan), "the autopilot");
     }
 
     /** Returns the controller's view of every broker that has ever registered, ordered by id. */

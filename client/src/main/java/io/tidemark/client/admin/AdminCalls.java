@@ -78,6 +78,42 @@ final class AdminCalls {
                 answer);
     }
 
+    /**
+     * Sends an idempotent request that only the controller's broker serves.
+     *
+     * @param feature what an older version lacks, for the error message
+     */
+    <T> CompletableFuture<T> askController(AdminRequest<?, ?, T> request, String feature) {
+        Wire.MetadataCall noTopics = new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED);
+        return attempt(
+                Kind.QUESTION,
+                (broker, answer) -> broker.metadata(
+                        noTopics,
+                        told -> cluster.loop().execute(() -> askController(onMetadata(told), request, feature, answer))));
+    }
+
+    private <T> void askController(
+            Reply<Metadata> told, AdminRequest<?, ?, T> request, String feature, Consumer<Reply<T>> answer) {
+        if (told instanceof Reply.Failure<Metadata> failure) {
+            answer.accept(Reply.failed(failure.error(), failure.message()));
+            return;
+        }
+        Metadata metadata = Objects.requireNonNull(told.orNull());
+        Metadata.Broker controller = metadata.brokers().get(metadata.controllerId());
+        if (controller == null) {
+            answer.accept(Reply.failed(ErrorCode.NOT_CONTROLLER, "no controller is known"));
+            return;
+        }
+        cluster.at(controller.client()).admin(request, reply -> {
+            boolean isOlder = reply instanceof Reply.Failure<T> failure
+                    && !failure.isVerdict()
+                    && failure.message().contains("UNIMPLEMENTED");
+            String older = "the controller, broker " + controller.id() + ", runs a version without " + feature
+                    + " (UNIMPLEMENTED); upgrade the brokers";
+            answer.accept(isOlder ? Reply.failed(ErrorCode.INVALID_REQUEST, older) : reply);
+        });
+    }
+
     /** Sends an idempotent request. */
     <T> CompletableFuture<T> ask(AdminRequest<?, ?, T> request) {
         return send(Kind.QUESTION, request);

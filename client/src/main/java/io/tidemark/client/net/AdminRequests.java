@@ -11,9 +11,11 @@ import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
 import io.tidemark.mapping.StraysMapper;
 import io.tidemark.mapping.UserMapper;
+import io.tidemark.mapping.internal.AutopilotMapper;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.AdoptedTopic;
+import io.tidemark.model.AutopilotStatus;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
@@ -46,6 +48,7 @@ import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AlterGroupSettingsRequest;
 import io.tidemark.wire.v1.AlterLogLevelsRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
+import io.tidemark.wire.v1.AutopilotServiceGrpc;
 import io.tidemark.wire.v1.CheckStopRequest;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
@@ -53,6 +56,7 @@ import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.DeleteTopicRequest;
 import io.tidemark.wire.v1.DescribeAclsRequest;
+import io.tidemark.wire.v1.DescribeAutopilotRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeGroupSettingsRequest;
@@ -254,6 +258,14 @@ public final class AdminRequests {
                 AdminServiceGrpc.getListReassignmentsMethod(),
                 ListReassignmentsRequest.getDefaultInstance(),
                 ReassignmentMapper::fromWire);
+    }
+
+    /** Returns the autopilot's status, if the responding broker is the controller. */
+    public static AdminRequest<?, ?, AutopilotStatus> describeAutopilot(boolean withPlan) {
+        return new AdminRequest<>(
+                AutopilotServiceGrpc.getDescribeAutopilotMethod(),
+                DescribeAutopilotRequest.newBuilder().setWithPlan(withPlan).build(),
+                AutopilotMapper::fromWire);
     }
 
     /** Returns all brokers. */
