@@ -60,6 +60,9 @@ public final class ReassignmentMapper {
                     .setMovesPerBroker(each.movesPerBroker())
                     .setWindow(each.window().text())
                     .setBlockedSinceMs(each.blockedSinceMs())
+                    .setDuty(each.duty())
+                    .setReason(each.reason())
+                    .setEndedAtMs(each.endedAtMs())
                     .setAcceptedAtMs(each.acceptedAtMs());
             for (ReassignmentStatus.Move move : each.moves()) {
                 status.addMovesBuilder()
@@ -119,7 +122,10 @@ public final class ReassignmentMapper {
                                 move(each.getMove()),
                                 NewerConstants.constant(each.getStep(), ReassignmentStatus.Step.BLOCKED),
                                 each.getReason()))
-                        .toList());
+                        .toList(),
+                wire.getDuty(),
+                wire.getReason(),
+                wire.getEndedAtMs());
     }
 
     /** The message of one move. */

@@ -13,9 +13,10 @@ import java.util.TreeSet;
  * @param drained brokers that lead only where nobody else can and get no new replicas
  * @param removed ids that cannot register again
  * @param configs overrides of the brokers' files, by broker id or {@link #CLUSTER}; none of the maps is empty
+ * @param emptied brokers that the controller found gone and without replicas, until they return or are removed
  */
 public record BrokerPolicy(
-        SortedSet<Integer> drained, SortedSet<Integer> removed, SortedMap<Integer, SortedMap<String, String>> configs) {
+        SortedSet<Integer> drained, SortedSet<Integer> removed, SortedMap<Integer, SortedMap<String, String>> configs, SortedSet<Integer> emptied) {
     /** In the place of a broker id: all brokers. */
     public static final int CLUSTER = -1;
 
@@ -29,6 +30,18 @@ public record BrokerPolicy(
         configs.values().removeIf(Map::isEmpty);
         configs.replaceAll((id, overrides) -> Collections.unmodifiableSortedMap(new TreeMap<>(overrides)));
         configs = Collections.unmodifiableSortedMap(configs);
+        emptied = Collections.unmodifiableSortedSet(new TreeSet<>(emptied));
+    }
+
+    /** Without emptied brokers. */
+    public BrokerPolicy(
+            SortedSet<Integer> drained, SortedSet<Integer> removed, SortedMap<Integer, SortedMap<String, String>> configs) {
+        this(drained, removed, configs, new TreeSet<>());
+    }
+
+    /** This, with other emptied brokers. */
+    public BrokerPolicy withEmptied(SortedSet<Integer> brokers) {
+        return new BrokerPolicy(drained, removed, configs, brokers);
     }
 
     /** The overrides that are set for that broker alone, or for {@link #CLUSTER}. */
@@ -40,16 +53,16 @@ public record BrokerPolicy(
     public BrokerPolicy withConfigs(int brokerId, SortedMap<String, String> overrides) {
         SortedMap<Integer, SortedMap<String, String>> all = new TreeMap<>(configs);
         all.put(brokerId, overrides);
-        return new BrokerPolicy(drained, removed, all);
+        return new BrokerPolicy(drained, removed, all, emptied);
     }
 
     /** This, after the action. Nothing is kept of a removed broker but its id. */
     public BrokerPolicy after(BrokerAction action, int brokerId) {
         return switch (action) {
-            case DRAIN -> new BrokerPolicy(with(drained, brokerId), removed, configs);
-            case UNDRAIN -> new BrokerPolicy(without(drained, brokerId), removed, configs);
+            case DRAIN -> new BrokerPolicy(with(drained, brokerId), removed, configs, emptied);
+            case UNDRAIN -> new BrokerPolicy(without(drained, brokerId), removed, configs, emptied);
             case REMOVE ->
-                new BrokerPolicy(without(drained, brokerId), with(removed, brokerId), configs)
+                new BrokerPolicy(without(drained, brokerId), with(removed, brokerId), configs, without(emptied, brokerId))
                         .withConfigs(brokerId, new TreeMap<>());
         };
     }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param maxFormat the highest {@link StorageFormat} that it supports
  * @param kafkaListeners all its Kafka listeners by name, sorted; empty if it names none, or an older controller passed it on
  * @param hasStore whether it has a store for tiered topics
+ * @param softwareVersion of its build, with the commit; empty if the broker, or the controller that passed it on, is older
  */
 public record BrokerRegistration(
         int id,
@@ -38,7 +39,8 @@ public record BrokerRegistration(
         Optional<Endpoint> kafka,
         int maxFormat,
         Map<String, Endpoint> kafkaListeners,
-        boolean hasStore) {
+        boolean hasStore,
+        String softwareVersion) {
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
@@ -48,6 +50,31 @@ public record BrokerRegistration(
     public BrokerRegistration {
         directoryIds = List.copyOf(directoryIds);
         kafkaListeners = Collections.unmodifiableMap(new TreeMap<>(kafkaListeners));
+    }
+
+    /**
+     * A registration without a version.
+     *
+     * @deprecated a copy that is made with it loses the newer fields; use {@link #toBuilder} or the canonical constructor
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public BrokerRegistration(
+            int id,
+            long brokerEpoch,
+            long processNonce,
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            String rack,
+            List<String> directoryIds,
+            long continuesEpoch,
+            BrokerCapacity capacity,
+            Optional<Endpoint> kafka,
+            int maxFormat,
+            Map<String, Endpoint> kafkaListeners,
+            boolean hasStore) {
+        this(id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, maxFormat, kafkaListeners, hasStore, "");
     }
 
     /**
@@ -254,6 +281,11 @@ public record BrokerRegistration(
         return toBuilder().hasStore(present).build();
     }
 
+    /** The same registration, of another build. */
+    public BrokerRegistration withSoftwareVersion(String version) {
+        return toBuilder().softwareVersion(version).build();
+    }
+
     /** A builder that starts with every field of this registration, so that a copy names only what it changes. */
     public Builder toBuilder() {
         return new Builder(this);
@@ -275,6 +307,7 @@ public record BrokerRegistration(
         private int maxFormat;
         private Map<String, Endpoint> kafkaListeners;
         private boolean hasStore;
+        private String softwareVersion;
 
         private Builder(BrokerRegistration from) {
             id = from.id;
@@ -291,6 +324,7 @@ public record BrokerRegistration(
             maxFormat = from.maxFormat;
             kafkaListeners = from.kafkaListeners;
             hasStore = from.hasStore;
+            softwareVersion = from.softwareVersion;
         }
 
         public Builder id(int id) {
@@ -363,6 +397,11 @@ public record BrokerRegistration(
             return this;
         }
 
+        public Builder softwareVersion(String softwareVersion) {
+            this.softwareVersion = softwareVersion;
+            return this;
+        }
+
         public BrokerRegistration build() {
             return new BrokerRegistration(
                     id,
@@ -378,7 +417,8 @@ public record BrokerRegistration(
                     kafka,
                     maxFormat,
                     kafkaListeners,
-                    hasStore);
+                    hasStore,
+                    softwareVersion);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * @param controllerEpoch the highest seen
  * @param partitionEpoch the highest leader or partition epoch seen, of any partition
  * @param nextProducerId above every producer id that the broker was given
- * @param brokers that were seen live and have not been removed
+ * @param brokers that were seen live and have not been removed or emptied since
  */
 public record ClusterMark(
         long count, int controllerEpoch, int partitionEpoch, long nextProducerId, SortedSet<Integer> brokers) {
@@ -44,6 +44,7 @@ public record ClusterMark(
             }
         }
         SortedSet<Integer> seen = new TreeSet<>(brokers);
+        seen.removeAll(update.policy().emptied());
         seen.addAll(update.brokers().keySet());
         seen.removeAll(update.policy().removed());
         return new ClusterMark(count, Math.max(controllerEpoch, fromControllerEpoch), highest, nextProducerId, seen);

@@ -39,4 +39,9 @@ public record ReassignmentSpec(
             String id, String owner, long throttleBytesPerSecond, int batchSize, List<PartitionMove> moves) {
         this(id, owner, throttleBytesPerSecond, batchSize, UNCAPPED, DailyWindow.ALWAYS, moves);
     }
+
+    /** The same with other moves. */
+    public ReassignmentSpec withMoves(List<PartitionMove> others) {
+        return new ReassignmentSpec(id, owner, throttleBytesPerSecond, batchSize, movesPerBroker, window, others);
+    }
 }

@@ -10,6 +10,9 @@ import java.util.List;
  * @param acceptedAtMs wall time, milliseconds since the epoch
  * @param blockedSinceMs wall time since which, without a break, at least one move is blocked; 0 if none is
  * @param moves in the order in which they begin
+ * @param duty the autopilot's, in lower case; empty for an operator's reassignment
+ * @param reason why the autopilot started it, for people
+ * @param endedAtMs wall time; 0 while it is open, or if an older release ended it
  */
 public record ReassignmentStatus(
         String id,
@@ -21,9 +24,32 @@ public record ReassignmentStatus(
         DailyWindow window,
         long acceptedAtMs,
         long blockedSinceMs,
-        List<Move> moves) {
+        List<Move> moves,
+        String duty,
+        String reason,
+        long endedAtMs) {
     public ReassignmentStatus {
         moves = List.copyOf(moves);
+    }
+
+    /** An operator's, without the time of its end. */
+    public ReassignmentStatus(
+        String id,
+        String owner,
+        State state,
+        long throttleBytesPerSecond,
+        int batchSize,
+        int movesPerBroker,
+        DailyWindow window,
+        long acceptedAtMs,
+        long blockedSinceMs,
+        List<Move> moves) {
+        this(id, owner, state, throttleBytesPerSecond, batchSize, movesPerBroker, window, acceptedAtMs, blockedSinceMs, moves, "", "", 0);
+    }
+
+    /** Whether the autopilot started it. Its moves then give way to anyone else's. */
+    public boolean isAutopilots() {
+        return !duty.isEmpty();
     }
 
     /** How far the whole is. */
@@ -31,7 +57,7 @@ public record ReassignmentStatus(
         RUNNING,
         PAUSED,
         HARD_PAUSED,
-        /** Outside its window: as a hard pause, which ends when the window opens. */
+        /** Outside its window, or the autopilot's under a hold: as a hard pause that ends by itself. */
         WAITING,
         /** Running, and nothing that is left can go on. */
         BLOCKED,

@@ -152,6 +152,21 @@ public enum SafetyRule {
      */
     DOUBT_ENDS_TERM("I9", "write whose reply was lost taken for a conflict"),
 
+    /** The autopilot's new replica stays once it is in sync. Without it a second failure deletes that copy, or blocks the move. */
+    REPAIR_KEEPS_NEW_COPY("I21", "autopilot's move is reverted like an operator's"),
+
+    /** The autopilot does only what its mode allows. Without it moves go on after an operator has turned it off. */
+    ADVICE_CHANGES_NOTHING("A1", "autopilot acts in any mode"),
+
+    /** The autopilot's moves wait under a hold. Without it they copy during an outage or an upgrade. */
+    HOLD_STOPS_MOVES("A2", "autopilot's moves ignore holds"),
+
+    /** A broker's time down is monotonic time. Without it a jump of the controller's clock empties a broker that only restarts. */
+    GONE_BY_MONOTONIC_TIME("A3", "time down follows the wall clock"),
+
+    /** The autopilot gives up a partition that anyone else moves. Without it operators are refused. */
+    OPERATOR_GOES_FIRST("A5", "autopilot's move blocks an operator's"),
+
     /**
      * A restore of ZooKeeper is detected, epochs and producer ids rise above what it has forgotten, and the longest logs are elected.
      * Without it stale in-sync sets elect, leader epochs are used twice, and new records are dropped as another producer's retries.

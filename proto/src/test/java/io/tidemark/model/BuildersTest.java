@@ -73,6 +73,7 @@ final class BuildersTest {
                 Optional.of(new Endpoint("kafka", n)),
                 n + 4,
                 Map.of("NAMED", new Endpoint("named", n)),
-                hasStore);
+                hasStore,
+                "1.0." + n);
     }
 }

@@ -91,7 +91,7 @@ public abstract class DecommissionCommand extends SessionCommand {
                 return follow(session, active.get());
             }
             requireNoneIncoming(session);
-            ClusterLayout layout = session.layout();
+            ClusterLayout layout = session.layoutForPlanning();
             if (!layout.brokers().containsKey(broker) && replicasLeft(session) == 0) {
                 return reportEmpty(session);
             }
@@ -116,7 +116,7 @@ public abstract class DecommissionCommand extends SessionCommand {
             if (!submission.approve(session, check, layout, "Broker " + broker + " will be drained and emptied")) {
                 return ExitCode.OK;
             }
-            // A broker that is down cannot be drained, and gets nothing new as it is.
+            // A broker that is down gets nothing new as it is.
             if (layout.brokers().containsKey(broker)) {
                 session.cluster()
                         .answer("cannot drain broker " + broker, session.admin().drainBroker(broker));
@@ -135,10 +135,10 @@ public abstract class DecommissionCommand extends SessionCommand {
             return ExitCode.OK;
         }
 
-        /** A queued move is in no replica list yet, so the plan would miss it. */
+        /** A queued move is in no replica list yet, so the plan would miss it. The drain cancels the autopilot's. */
         private void requireNoneIncoming(Session session) {
             for (ReassignmentStatus other : session.active()) {
-                if (ClusterLayout.unfinished(other).anyMatch(move -> move.to().contains(broker))) {
+                if (!other.isAutopilots() && ClusterLayout.unfinished(other).anyMatch(move -> move.to().contains(broker))) {
                     throw new CommandFailure(
                             ExitCode.REFUSED,
                             "reassignment " + other.id() + " has broker " + broker + " as a target",

@@ -120,7 +120,7 @@ final class PlanCommand extends SessionCommand {
             Pause.rest(LOAD_SAMPLE);
             wanted = wanted.compose(planner -> planner.withInflowSince(earlier, Session.secondsSince(startNs)));
         }
-        ClusterLayout layout = session.layout();
+        ClusterLayout layout = session.layoutForPlanning();
         Predicate<String> selected =
                 topics.asMatchPredicate().and(excluded.asMatchPredicate().negate());
         if (listed.isPresent()) {

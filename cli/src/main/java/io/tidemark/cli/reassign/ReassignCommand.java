@@ -60,7 +60,7 @@ public final class ReassignCommand {
 
         @Override
         final int run(Session session) {
-            ClusterLayout layout = session.layout();
+            ClusterLayout layout = session.layoutForPlanning();
             return run(
                     session,
                     PlanCheck.of(PlanFile.read(file, layout, session.output()::note), layout, rules.rules()),
@@ -225,7 +225,7 @@ public final class ReassignCommand {
                         "reassignment " + id + " has not finished",
                         "tidemark reassign cancel " + id + " cancels it");
             }
-            ClusterLayout layout = session.layout();
+            ClusterLayout layout = session.layoutForPlanning();
             PlanCheck check = PlanCheck.of(Plan.reverseOf(status, layout.clusterId()), layout, rules.rules());
             return proposal.offer(
                     new Plan(layout.clusterId(), check.remaining().moves(), check.conflicts(), 0),

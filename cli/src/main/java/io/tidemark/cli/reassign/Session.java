@@ -34,6 +34,13 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
                 admin, cluster.answer("cannot describe the cluster", admin.describeCluster()), reassignments);
     }
 
+    /** The cluster without the autopilot's open moves, which give way to a plan. */
+    ClusterLayout layoutForPlanning() {
+        List<ReassignmentStatus> reassignments = reassignments();
+        return Layouts.readForPlanning(
+                admin, cluster.answer("cannot describe the cluster", admin.describeCluster()), reassignments);
+    }
+
     /** All that the controller knows, oldest first. */
     List<ReassignmentStatus> reassignments() {
         return cluster.answer("cannot list reassignments", admin.listReassignments()).stream()
@@ -49,17 +56,18 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         return cluster.answer("cannot describe reassignment " + id, admin.describeReassignment(id));
     }
 
-    /** The named reassignment; without a name the only active one, else the newest. */
+    /** The named reassignment; without a name the only active one of operators, else their newest. */
     ReassignmentStatus statusOrLatest(@Nullable String id) {
         if (id != null) {
             return status(id);
         }
-        List<ReassignmentStatus> active = active();
+        List<ReassignmentStatus> all = reassignments().stream().filter(each -> !each.isAutopilots()).toList();
+        List<ReassignmentStatus> active = all.stream().filter(each -> !each.state().hasEnded()).toList();
         if (active.size() > 1) {
             throw new CommandFailure(
                     ExitCode.USAGE, active.size() + " reassignments are active: specify one", "tidemark reassign list");
         }
-        return (active.isEmpty() ? reassignments() : active)
+        return (active.isEmpty() ? all : active)
                 .stream()
                         .reduce((older, newer) -> newer)
                         .orElseThrow(() -> new CommandFailure(

@@ -80,7 +80,7 @@ public record StatusReport(CopyProgress progress, CopyRate rate) {
                         : " (" + status().movesPerBroker() + " per broker)")
                 + PlanFormat.window(status().window()) + ", owner "
                 + status().owner() + ", accepted " + PlanFormat.time(status().acceptedAtMs());
-        output.lines(json(), status().id(), List.of(summary, pace));
+        output.lines(json(), status().id(), status().isAutopilots() ? List.of(summary, pace, status().duty() + ": " + status().reason()) : List.of(summary, pace));
     }
 
     /** Short enough for one line of a terminal. */
@@ -142,6 +142,9 @@ public record StatusReport(CopyProgress progress, CopyRate rate) {
         json.addProperty(
                 "window", status.window().isAlways() ? null : status.window().text());
         json.addProperty("blockedSinceMs", status.blockedSinceMs() == 0 ? null : status.blockedSinceMs());
+        json.addProperty("endedAtMs", status.endedAtMs() == 0 ? null : status.endedAtMs());
+        json.addProperty("duty", status.isAutopilots() ? status.duty() : null);
+        json.addProperty("reason", status.isAutopilots() ? status.reason() : null);
         json.addProperty("movesDone", done(status));
         json.addProperty("movesTotal", status.moves().size());
         return json;

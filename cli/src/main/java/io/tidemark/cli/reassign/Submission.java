@@ -108,7 +108,7 @@ final class Submission {
         String id = idPrefix + HexFormat.of().toHexDigits((int) new SystemRandomness().nextLong());
         for (int attempt = 1; ; attempt++) {
             CompletableFuture<ReassignmentStatus> answer =
-                    session.admin().startReassignment(spec(id, moves(PlanCheck.of(approved, session.layout(), rules))));
+                    session.admin().startReassignment(spec(id, moves(PlanCheck.of(approved, session.layoutForPlanning(), rules))));
             if (attempt == ATTEMPTS
                     || !answer.handle((accepted, failure) -> isStale(failure)).join()) {
                 return session.cluster().answer(WHAT + " " + id, answer);

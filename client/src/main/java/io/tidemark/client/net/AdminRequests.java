@@ -256,7 +256,7 @@ public final class AdminRequests {
     public static AdminRequest<?, ?, List<ReassignmentStatus>> listReassignments() {
         return new AdminRequest<>(
                 AdminServiceGrpc.getListReassignmentsMethod(),
-                ListReassignmentsRequest.getDefaultInstance(),
+                ListReassignmentsRequest.newBuilder().setIncludeAutopilot(true).build(),
                 ReassignmentMapper::fromWire);
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.coordination.internal.AutopilotView;
 import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ElectionResult;
@@ -119,6 +120,9 @@ public sealed interface Answer {
             refusals = List.copyOf(refusals);
         }
     }
+
+    /** What the autopilot plans from. Not part of the API. */
+    record Autopilot(AutopilotView view) implements Answer {}
 
     /** @param statuses the oldest first */
     record Reassignments(List<ReassignmentStatus> statuses) implements Answer {

@@ -18,11 +18,10 @@ import java.util.TreeSet;
  *   any action   the id never registered          refused
  *   remove       removed already                  done
  *   any other    removed                          refused
- *   drain        not live, and not drained yet    refused
- *   drain        otherwise                        it hands over what another can lead; the rest as soon as another can
+ *   drain        up or down                       it hands over what another can lead; the rest as soon as another can
  *   undrain                                       it leads again where it is preferred and in sync
  *   remove       it holds replicas, or runs       refused
- *   remove       a queued move targets it         refused
+ *   remove       a queued move targets it         refused, unless the move is the autopilot's
  * </pre>
  */
 final class BrokerMaintenance {
@@ -87,6 +86,7 @@ final class BrokerMaintenance {
 
     private static Optional<String> targeted(ClusterDraft draft, int brokerId) {
         return draft.reassignments.now().values().stream()
+                .filter(each -> !each.isAutopilots())
                 .filter(each ->
                         each.openMoves().stream().anyMatch(move -> move.to().contains(brokerId)))
                 .findFirst()
@@ -94,9 +94,6 @@ final class BrokerMaintenance {
     }
 
     private static Optional<String> objection(BrokerAction action, BrokerStatus broker) {
-        if (action == BrokerAction.DRAIN && !broker.drained() && broker.state() != BrokerStatus.State.LIVE) {
-            return Optional.of("is not live");
-        }
         if (action == BrokerAction.REMOVE && broker.replicas() > 0) {
             return Optional.of(
                     "still holds " + broker.replicas() + (broker.replicas() == 1 ? " replica" : " replicas"));

@@ -53,6 +53,7 @@ final class ClusterDraft {
     private VersionedFormat format;
     private @Nullable TopicDefaults topicDefaults;
     private long nextRound;
+    private AutopilotTimes times;
     private final SortedMap<TopicPartition, PartitionState> changed = new TreeMap<>();
     private final List<StateWrite> writesBefore = new ArrayList<>();
     private final List<StateWrite> writesAfter = new ArrayList<>();
@@ -101,6 +102,7 @@ final class ClusterDraft {
         stored = base.storedPolicy();
         format = base.format();
         nextRound = base.nextRound();
+        times = base.times();
     }
 
     /** The safety rules that are kept. */
@@ -116,6 +118,15 @@ final class ClusterDraft {
     /** As in {@link ClusterMachine#decide(ClusterState, ClusterEvent, long)}. */
     long wallMs() {
         return wallMs;
+    }
+
+    /** What this decision changes about brokers and settings shows in the next one's. */
+    AutopilotTimes times() {
+        return times;
+    }
+
+    void timesAre(AutopilotTimes next) {
+        times = next;
     }
 
     int controllerEpoch() {
@@ -353,9 +364,19 @@ final class ClusterDraft {
 
     /** Records a reassignment, after the partitions that its marks speak of. */
     void putReassignment(Reassignment next) {
+        putReassignment(next, writesAfter);
+    }
+
+    private void putReassignment(Reassignment next, List<StateWrite> writes) {
         Reassignment written = next.written();
         reassignments.change().put(next.id(), written);
-        writesAfter.add(new StateWrite.PutReassignment(written, next.version()));
+        writes.add(new StateWrite.PutReassignment(written, next.version()));
+    }
+
+    /** Records a wish before the partitions that follow from it; returns the reassignment as it is written. */
+    Reassignment putReassignmentFirst(Reassignment next) {
+        putReassignment(next, writesBefore);
+        return next.written();
     }
 
     void removeReassignment(Reassignment ended) {
@@ -409,7 +430,7 @@ final class ClusterDraft {
                         stores.now(),
                         stored),
                 new Catalog(topics, deletions.now(), pendingDeletions, purges, reassignments.now(), producerIds, links),
-                new Progress(phase, nextRound, recoveries.now()),
+                new Progress(phase, nextRound, recoveries.now(), times),
                 format);
         return new Decision(next, writes, all, notices);
     }

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.coordination.internal.AutopilotOrder;
 import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerRegistration;
@@ -356,6 +357,21 @@ public sealed interface ClusterEvent {
      * Answered by {@link Answer.Reassignments}.
      *
      * @param id empty for all that are under way or remembered
+     * @param withAutopilot whether all includes the autopilot's. Callers that do not know of it would wait for its moves
      */
-    record ReassignmentsAsked(long token, String id) implements Request {}
+    record ReassignmentsAsked(long token, String id, boolean withAutopilot) implements Request {
+        public ReassignmentsAsked(long token, String id) {
+            this(token, id, false);
+        }
+    }
+
+    /** Answered by {@link Answer.Autopilot}. Not part of the API. */
+    record AutopilotAsked(long token) implements Request {}
+
+    /**
+     * Answered by {@link Answer.Done}. Not part of the API.
+     *
+     * @param controllerEpoch of the view that the order was planned from
+     */
+    record AutopilotOrdered(long token, int controllerEpoch, AutopilotOrder order) implements Request {}
 }

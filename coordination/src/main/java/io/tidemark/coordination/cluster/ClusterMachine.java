@@ -28,7 +28,8 @@ import java.util.function.BiFunction;
  *       {@link PreferredLeaders};
  *   <li>tiered storage: {@link TierRules}, {@link TierChange}, {@link TierPurges}, {@link TierRestoration};
  *   <li>links and mirrors: {@link MirrorRequests}, {@link MirrorReports}, {@link MirrorTopics};
- *   <li>reassignments: {@link ReassignmentRequests}, {@link ReassignmentProgress}.
+ *   <li>reassignments: {@link ReassignmentRequests}, {@link ReassignmentProgress};
+ *   <li>the autopilot: {@link AutopilotRequests}, {@link AutopilotTimes}, {@link AutopilotHolds}, {@link Takeover}.
  * </ul>
  */
 public final class ClusterMachine {
@@ -41,6 +42,7 @@ public final class ClusterMachine {
     private final TierRestoration restoration;
     private final MirrorRequests mirrors;
     private final ReassignmentProgress reassignments;
+    private final ReplicaChange replicas;
 
     /** One row for each class of request. Only the constructor changes it. */
     private final Map<Class<?>, BiConsumer<ClusterDraft, ClusterEvent.Request>> handlers = new LinkedHashMap<>();
@@ -59,6 +61,7 @@ public final class ClusterMachine {
         restoration = new TierRestoration(rules, tierRules, topics, size, reconciler);
         mirrors = new MirrorRequests(topics);
         reassignments = new ReassignmentProgress(rules);
+        replicas = new ReplicaChange(rules);
         addRequestsOfBrokers();
         addRequestsOfOperators();
     }
@@ -73,22 +76,42 @@ public final class ClusterMachine {
         return decide(state, event, 0);
     }
 
+    /** Decides with one clock, which measures the autopilot's times too. */
+    public Decision decide(ClusterState state, ClusterEvent event, long wallMs) {
+        return decide(state, event, wallMs, wallMs);
+    }
+
     /**
      * Decides what {@code event} leads to. Bad input gets an error response; an exception is a bug.
      *
      * @param wallMs the earliest that the time may be: what it raises cannot be lowered again (I26)
+     * @param monotonicMs measures how long brokers are down and holds last (A3)
      */
-    public Decision decide(ClusterState state, ClusterEvent event, long wallMs) {
+    public Decision decide(ClusterState state, ClusterEvent event, long wallMs, long monotonicMs) {
         ClusterDraft draft = new ClusterDraft(state, safety, wallMs);
+        draft.timesAre(state.times().at(monotonicMs));
         if (event instanceof ClusterEvent.Request request) {
             answer(draft, request);
         } else if (!onBrokerEvent(draft, event) && draft.phase() == Phase.RUNNING) {
             onClusterEvent(draft, event);
         }
-        if (draft.phase() == Phase.RUNNING && (draft.hasWrites() || !onlyLooks(event))) {
+        if (draft.phase() != Phase.RUNNING) {
+            return draft.decide();
+        }
+        if (!(event instanceof ClusterEvent.Request)) {
+            EmptiedBrokers.review(draft);
+        }
+        if (draft.hasWrites() || !onlyLooks(event)) {
             ReassignmentProgress.schedule(draft);
         }
-        return draft.decide();
+        // Proposals come by the thousand, and change nothing that is timed.
+        return event instanceof ClusterEvent.IsrProposed ? draft.decide() : timed(draft.decide(), wallMs);
+    }
+
+    private Decision timed(Decision decision, long wallMs) {
+        ClusterState next = decision.next();
+        AutopilotTimes times = next.times().seeing(new ClusterDraft(next, safety, wallMs));
+        return new Decision(next.withTimes(times), decision.writes(), decision.commands(), decision.notices());
     }
 
     /** Whether the event can unblock a move only by a write. Broker events may do so without one. */
@@ -157,6 +180,8 @@ public final class ClusterMachine {
         handle(ClusterEvent.DamageReported.class, DamagedReplicas::onReport);
         handle(ClusterEvent.ControlledShutdownRequested.class, brokers::onShutdown);
         handle(ClusterEvent.ProducerIdsRequested.class, ProducerIdBlocks::onRequest);
+        reply(ClusterEvent.AutopilotAsked.class, (draft, asked) -> AutopilotRequests.view(draft));
+        reply(ClusterEvent.AutopilotOrdered.class, AutopilotRequests::answer);
         handle(ClusterEvent.TierPurged.class, TierPurges::onPurged);
         reply(ClusterEvent.TiersReported.class, (draft, reported) -> {
             reported.reports().forEach(report -> TierChange.onReport(draft, report));
@@ -187,10 +212,10 @@ public final class ClusterMachine {
 
         handle(ClusterEvent.ElectionRequested.class, RequestedElections::onRequest);
         handle(ClusterEvent.LeaderTransferRequested.class, PreferredLeaders::onTransfer);
-        handle(ClusterEvent.ReassignmentRequested.class, ReassignmentRequests::onRequested);
+        handle(ClusterEvent.ReassignmentRequested.class, (draft, request) -> ReassignmentRequests.onRequested(draft, request, new Takeover(draft, replicas)));
         handle(ClusterEvent.ReassignmentAltered.class, ReassignmentRequests::onAltered);
         handle(ClusterEvent.ReassignmentsAsked.class, ReassignmentRequests::onAsked);
-        handle(ClusterEvent.MovesRequested.class, MoveRequests::onRequested);
+        handle(ClusterEvent.MovesRequested.class, (draft, request) -> MoveRequests.onRequested(draft, request, new Takeover(draft, replicas)));
     }
 
     /** Adds the row of a request whose handler puts the response into the draft itself. */

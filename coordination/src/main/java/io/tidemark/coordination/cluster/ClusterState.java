@@ -80,7 +80,7 @@ public final class ClusterState {
     }
 
     /** @param nextRound number of the next recovery round */
-    record Progress(Phase phase, long nextRound, SortedMap<TopicPartition, RecoveryRound> recoveries) {
+    record Progress(Phase phase, long nextRound, SortedMap<TopicPartition, RecoveryRound> recoveries, AutopilotTimes times) {
         Progress {
             recoveries = frozen(recoveries);
         }
@@ -133,7 +133,7 @@ public final class ClusterState {
                         new TreeMap<>(),
                         producerIds,
                         new TreeMap<>()),
-                new Progress(Phase.LOADED, 1, new TreeMap<>()));
+                new Progress(Phase.LOADED, 1, new TreeMap<>(), AutopilotTimes.NONE));
     }
 
     /** This with the topics of an earlier term: the fault that {@link SafetyRule#TERM_STARTS_FROM_ZOOKEEPER} rules out. */
@@ -352,6 +352,14 @@ public final class ClusterState {
 
     Phase phase() {
         return progress.phase();
+    }
+
+    AutopilotTimes times() {
+        return progress.times();
+    }
+
+    ClusterState withTimes(AutopilotTimes times) {
+        return new ClusterState(controllerEpoch, brokers, catalog, new Progress(phase(), nextRound(), recoveries(), times), format);
     }
 
     long nextRound() {

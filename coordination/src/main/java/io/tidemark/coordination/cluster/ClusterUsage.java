@@ -33,8 +33,8 @@ public final class ClusterUsage {
         draft.links().values().forEach(each -> add(ClusterLimit.LINK_BYTES, LinkChange.bytes(each.link())));
         for (Reassignment each : draft.reassignments.now().values()) {
             if (!each.state().hasEnded()) {
-                add(ClusterLimit.REASSIGNMENTS, 1);
-                add(ClusterLimit.REASSIGNMENT_MOVES, each.marks().size());
+                add(ClusterLimit.REASSIGNMENTS, each.isAutopilots() ? 0 : 1);
+                add(ClusterLimit.REASSIGNMENT_MOVES, each.isAutopilots() ? 0 : each.marks().size());
                 each.openMoves().forEach(move -> countPromised(move, draft.partition(move.partition())));
             }
         }

@@ -32,20 +32,23 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A partition never has two open moves, so a change of target keeps I21, and the first release can finish what is stored.
+ * Any target replaces a move of the autopilot at once ({@link Takeover}).
  */
 final class MoveRequests {
     /** Marks the reassignments whose throttle follows the brokers' overrides. */
     private static final String ID_PREFIX = "kafka-moves-";
 
     private final ClusterDraft draft;
+    private final Takeover takeover;
     private final SortedMap<TopicPartition, OpenMove> open = new TreeMap<>();
     private final SortedSet<TopicPartition> cancelled = new TreeSet<>();
     private final SortedMap<Integer, PartitionMove> newMovesByPosition = new TreeMap<>();
 
     private record OpenMove(String reassignment, PartitionMove move, Mark mark) {}
 
-    private MoveRequests(ClusterDraft draft) {
+    private MoveRequests(ClusterDraft draft, Takeover takeover) {
         this.draft = draft;
+        this.takeover = takeover;
         for (Reassignment each : running(draft)) {
             for (int index = 0; index < each.marks().size(); index++) {
                 PartitionMove move = each.spec().moves().get(index);
@@ -58,7 +61,7 @@ final class MoveRequests {
         }
     }
 
-    static void onRequested(ClusterDraft draft, ClusterEvent.MovesRequested request) {
+    static void onRequested(ClusterDraft draft, ClusterEvent.MovesRequested request, Takeover takeover) {
         List<PartitionTarget> targets = request.targets();
         if (targets.size() > ReassignmentSpec.MAX_MOVES
                 || targets.stream().map(PartitionTarget::partition).distinct().count() < targets.size()) {
@@ -68,7 +71,7 @@ final class MoveRequests {
                     "a request may name at most " + ReassignmentSpec.MAX_MOVES + " partitions, each once");
             return;
         }
-        MoveRequests moves = new MoveRequests(draft);
+        MoveRequests moves = new MoveRequests(draft, takeover);
         List<Optional<Answer.Refused>> refusals = new ArrayList<>();
         targets.forEach(target -> refusals.add(moves.decide(refusals.size(), target)));
         moves.storeCancellations();
@@ -106,19 +109,19 @@ final class MoveRequests {
             cancelled.add(partition);
             return Optional.empty();
         }
-        if (isSatisfied(state, current, target.replicas())) {
+        if (!takeover.frees(partition) && isSatisfied(state, current, target.replicas())) {
             return Optional.empty();
         }
-        List<Integer> origin = current == null || hasArrived(state, current.move())
+        List<Integer> origin = current == null || !state.movement().isUnderWay()
                 ? state.replicas()
                 : current.move().from();
         PartitionMove move =
                 new PartitionMove(state.topicId(), partition, state.partitionEpoch(), origin, target.replicas());
-        Optional<Answer.Refused> badTarget = ReassignmentAdmission.badTarget(draft.view(), move);
+        Optional<Answer.Refused> badTarget = ReassignmentAdmission.badTarget(draft.view(), takeover.rebased(move));
         if (badTarget.isPresent()) {
             return badTarget;
         }
-        if (current == null) {
+        if (current == null || takeover.frees(partition)) {
             newMovesByPosition.put(position, move);
             return Optional.empty();
         }
@@ -144,14 +147,8 @@ final class MoveRequests {
 
     private void storeCancellations() {
         for (Reassignment each : running(draft)) {
-            List<Mark> marks = new ArrayList<>(each.marks());
-            for (int index = 0; index < marks.size(); index++) {
-                if (marks.get(index) == Mark.OPEN
-                        && cancelled.contains(each.spec().moves().get(index).partition())) {
-                    marks.set(index, Mark.CANCELLING);
-                }
-            }
-            ReassignmentRequests.store(draft, each.with(each.state(), marks));
+            Reassignment next = each.cancelling(move -> cancelled.contains(move.partition()));
+            ReassignmentRequests.store(draft, AutopilotRequests.overruled(draft, next));
         }
     }
 
@@ -167,9 +164,11 @@ final class MoveRequests {
         }
         ReassignmentSpec spec =
                 new ReassignmentSpec(id(number), request.owner(), throttle(draft.policy(), moves), moves.size(), moves);
-        Optional<Answer.Refused> refusal = ReassignmentAdmission.refusal(draft, spec);
+        Optional<Answer.Refused> refusal = ReassignmentAdmission.refusal(draft, spec, takeover);
         if (refusal.isEmpty()) {
-            ReassignmentRequests.store(draft, Reassignment.accepted(spec, request.nowMs()));
+            takeover.take(moves);
+            ReassignmentSpec rebased = spec.withMoves(moves.stream().map(takeover::rebased).toList());
+            ReassignmentRequests.store(draft, Reassignment.accepted(rebased, request.nowMs()));
         }
         return refusal.flatMap(limit -> refused(ErrorCode.POLICY_VIOLATION, limit.message()));
     }

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.coordination.cluster.Reassignment.Mark;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   partition        when                                                       next
  *   gone                                                                        ABANDON
+ *   under way        the autopilot's, and a new replica is in sync              COMPLETE or COPY (2)
  *   under way        cancelled, and the adding replicas can be spared (1)       REVERT
  *   under way        every replica of the target is live and validly in sync    COMPLETE
  *   under way                                                                   COPY, perhaps blocked
@@ -26,12 +28,19 @@ import org.jspecify.annotations.Nullable;
  *
  * (1) None of them is in sync or eligible, so no acknowledgement depends on them; or min ISR replicas of the origin are
  * live and validly in sync.
+ *
+ * <p>(2) Once cancelled, it ends on its {@link BestReplicas}. A rebuild does so at once if they are its target: moves that
+ * waited for a second dead broker would fill the batch, while the queued partitions take no writes.
  */
 final class MoveSteps {
     private final BrokerView view;
+    private final boolean keepsNewCopies;
+    private final boolean rebuild;
 
-    MoveSteps(BrokerView view) {
-        this.view = view;
+    MoveSteps(ClusterDraft draft, Reassignment reassignment) {
+        view = draft.view();
+        keepsNewCopies = reassignment.isAutopilots() && draft.rules().keeps(SafetyRule.REPAIR_KEEPS_NEW_COPY);
+        rebuild = reassignment.isRebuild();
     }
 
     /** The last column of the table. */
@@ -53,8 +62,13 @@ final class MoveSteps {
 
     /**
      * @param obstacle a human-readable reason why the move is blocked; empty if it is not
+     * @param replicas on which COMPLETE or REVERT ends the move
      */
-    record Next(Action action, String obstacle) {
+    record Next(Action action, String obstacle, List<Integer> replicas) {
+        Next(Action action, String obstacle) {
+            this(action, obstacle, List.of());
+        }
+
         Next(Action action) {
             this(action, "");
         }
@@ -89,11 +103,14 @@ final class MoveSteps {
     }
 
     private Next underWay(PartitionMove move, Mark mark, PartitionState state) {
+        if (keepsNewCopies && move.adding().stream().anyMatch(state::inIsr)) {
+            return withNewCopy(move, mark, state);
+        }
         if (mark == Mark.CANCELLING && canSpareAdding(move, state)) {
-            return new Next(Action.REVERT);
+            return new Next(Action.REVERT, "", move.from());
         }
         if (inSync(state, move.to()) == move.to().size()) {
-            return new Next(Action.COMPLETE);
+            return new Next(Action.COMPLETE, "", move.to());
         }
         if (mark == Mark.CANCELLING) {
             return new Next(
@@ -102,6 +119,17 @@ final class MoveSteps {
                             + " of the origin " + move.from() + " are in sync");
         }
         return new Next(Action.COPY, obstacle(state, move.to()));
+    }
+
+    private Next withNewCopy(PartitionMove move, Mark mark, PartitionState state) {
+        boolean mayArrive = rebuild || inSync(state, move.to()) == move.to().size();
+        String obstacle = mark == Mark.CANCELLING
+                ? "acknowledged records may depend on replicas that are down"
+                : obstacle(state, move.to());
+        return BestReplicas.of(view, state, move)
+                .filter(best -> mark == Mark.CANCELLING || (mayArrive && best.equals(move.to())))
+                .map(best -> new Next(Action.COMPLETE, "", best))
+                .orElse(new Next(Action.COPY, obstacle));
     }
 
     private boolean canSpareAdding(PartitionMove move, PartitionState state) {

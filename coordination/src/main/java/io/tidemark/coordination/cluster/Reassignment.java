@@ -1,5 +1,7 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.coordination.internal.ReassignmentNote;
+import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
@@ -7,6 +9,8 @@ import io.tidemark.model.ReassignmentStatus.State;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +24,7 @@ import java.util.stream.IntStream;
  * @param endNumber greater for one that ended later; 0 until it has ended
  * @param chunks how many nodes hold the moves
  * @param version of the header's node
+ * @param note not part of the API
  */
 public record Reassignment(
         ReassignmentSpec spec,
@@ -29,7 +34,8 @@ public record Reassignment(
         List<Mark> marks,
         long endNumber,
         int chunks,
-        int version) {
+        int version,
+        ReassignmentNote note) {
     /** Leaves room in 64 KiB for what stands around the moves. */
     private static final int CHUNK_BYTES = 65_000;
 
@@ -38,6 +44,11 @@ public record Reassignment(
 
     public Reassignment {
         marks = List.copyOf(marks);
+    }
+
+    /** An operator's, without the time of its end. */
+    public Reassignment(ReassignmentSpec spec, long acceptedAtMs, long blockedSinceMs, State state, List<Mark> marks, long endNumber, int chunks, int version) {
+        this(spec, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version, ReassignmentNote.NONE);
     }
 
     /** What is recorded of one move. */
@@ -102,7 +113,7 @@ public record Reassignment(
     }
 
     Reassignment with(State next, List<Mark> marked) {
-        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, next, marked, endNumber, chunks, version);
+        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, next, marked, endNumber, chunks, version, note);
     }
 
     /** Running or waiting as its window says at that wall time, unless an operator wants something else. */
@@ -111,8 +122,31 @@ public record Reassignment(
         return followsWindow ? with(spec.window().isOpen(nowMs) ? State.RUNNING : State.WAITING, marks) : this;
     }
 
+    boolean isAutopilots() {
+        return !note.duty().isEmpty();
+    }
+
+    boolean isRebuild() {
+        return note.knownDuty().equals(Optional.of(Duty.REBUILD));
+    }
+
+    Reassignment withNote(ReassignmentNote next) {
+        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version, next);
+    }
+
+    /** With those of the open moves marked that are to be cancelled. */
+    Reassignment cancelling(Predicate<PartitionMove> unwanted) {
+        List<Mark> next = new ArrayList<>(marks);
+        for (int index = 0; index < next.size(); index++) {
+            if (next.get(index) == Mark.OPEN && unwanted.test(spec.moves().get(index))) {
+                next.set(index, Mark.CANCELLING);
+            }
+        }
+        return with(state, next);
+    }
+
     Reassignment blockedSince(long wallMs) {
-        return new Reassignment(spec, acceptedAtMs, wallMs, state, marks, endNumber, chunks, version);
+        return new Reassignment(spec, acceptedAtMs, wallMs, state, marks, endNumber, chunks, version, note);
     }
 
     Reassignment withThrottle(long bytesPerSecond) {
@@ -124,11 +158,11 @@ public record Reassignment(
                 spec.movesPerBroker(),
                 spec.window(),
                 spec.moves());
-        return new Reassignment(next, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version);
+        return new Reassignment(next, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version, note);
     }
 
     /** Once all moves have ended: cancelled if none is done, or if cancelling the whole kept any from being done. */
-    Reassignment ended(long number) {
+    Reassignment ended(long number, long nowMs) {
         boolean cancelled = !marks.contains(Mark.DONE) || (state == State.CANCELLING && marks.contains(Mark.CANCELLED));
         return new Reassignment(
                         spec,
@@ -138,12 +172,13 @@ public record Reassignment(
                         marks,
                         number,
                         chunks,
-                        version)
+                        version,
+                        note.endedAt(nowMs))
                 .withThrottle(ReassignmentSpec.UNTHROTTLED);
     }
 
     /** As a write of its header leaves it. */
     Reassignment written() {
-        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version + 1);
+        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version + 1, note);
     }
 }

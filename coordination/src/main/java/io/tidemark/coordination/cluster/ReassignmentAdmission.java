@@ -6,12 +6,16 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What speaks against a new reassignment. One objection to one move refuses all of them. */
 final class ReassignmentAdmission {
@@ -23,19 +27,54 @@ final class ReassignmentAdmission {
 
     private ReassignmentAdmission() {}
 
-    static Optional<Answer.Refused> refusal(ClusterDraft draft, ReassignmentSpec spec) {
-        List<Reassignment> underWay = draft.reassignments.now().values().stream()
-                .filter(each -> !each.state().hasEnded())
-                .toList();
+    /** Of any caller but the autopilot, whose reassignments use up none of this caller's limits. */
+    static Optional<Answer.Refused> refusal(ClusterDraft draft, ReassignmentSpec spec, Takeover takeover) {
+        SortedMap<TopicPartition, String> taken = taken(draft);
+        taken.keySet().removeIf(takeover::frees);
+        return ofWhole(draft, spec, each -> !each.isAutopilots())
+                .or(() -> first(spec, move -> conflict(draft, taken, move)
+                        .or(() -> takeover.isFromOrigin(move) ? Optional.empty() : changed(draft, move))
+                        .or(() -> takeover.miscounted(move))
+                        .or(() -> badTarget(draft.view(), takeover.rebased(move)))))
+                .or(() -> noRoom(draft, spec, takeover::needRoom));
+    }
+
+    static Optional<Answer.Refused> refusalOfAutopilot(ClusterDraft draft, ReassignmentSpec spec) {
+        SortedMap<TopicPartition, String> taken = taken(draft);
+        return ofWhole(draft, spec, Reassignment::isAutopilots)
+                .or(() -> first(spec, move -> stale(draft, taken, move)))
+                .or(() -> noRoom(draft, spec, PartitionMove::adding));
+    }
+
+    /** Unchanged if no move would be left, so that the refusal says why. */
+    static ReassignmentSpec withoutStaleMoves(ClusterDraft draft, ReassignmentSpec spec) {
+        SortedMap<TopicPartition, String> taken = taken(draft);
+        List<PartitionMove> fresh = spec.moves().stream().filter(move -> stale(draft, taken, move).isEmpty()).toList();
+        return fresh.isEmpty() ? spec : spec.withMoves(fresh);
+    }
+
+    private static Optional<Answer.Refused> stale(ClusterDraft draft, SortedMap<TopicPartition, String> taken, PartitionMove move) {
+        return conflict(draft, taken, move).or(() -> changed(draft, move)).or(() -> badTarget(draft.view(), move));
+    }
+
+    private static Optional<Answer.Refused> first(ReassignmentSpec spec, Function<PartitionMove, Optional<Answer.Refused>> objection) {
+        return spec.moves().stream().flatMap(move -> objection.apply(move).stream()).findFirst();
+    }
+
+    private static Stream<Reassignment> underWay(ClusterDraft draft) {
+        return draft.reassignments.now().values().stream().filter(each -> !each.state().hasEnded());
+    }
+
+    private static SortedMap<TopicPartition, String> taken(ClusterDraft draft) {
         SortedMap<TopicPartition, String> taken = new TreeMap<>();
-        underWay.forEach(each -> each.openMoves().forEach(move -> taken.put(move.partition(), each.id())));
+        underWay(draft).forEach(each -> each.openMoves().forEach(move -> taken.put(move.partition(), each.id())));
+        return taken;
+    }
+
+    private static Optional<Answer.Refused> ofWhole(ClusterDraft draft, ReassignmentSpec spec, Predicate<Reassignment> sharesLimits) {
         return malformed(spec)
                 .flatMap(problem -> refused(ErrorCode.INVALID_REQUEST, problem))
-                .or(() -> crowded(underWay, spec))
-                .or(() -> spec.moves().stream()
-                        .flatMap(move -> conflict(draft, taken, move).or(() -> badTarget(draft.view(), move)).stream())
-                        .findFirst())
-                .or(() -> noRoom(draft, spec));
+                .or(() -> crowded(underWay(draft).filter(sharesLimits).toList(), spec));
     }
 
     private static Optional<String> malformed(ReassignmentSpec spec) {
@@ -70,13 +109,13 @@ final class ReassignmentAdmission {
     }
 
     /** What leaves a broker is not subtracted: any move may be blocked or cancelled while the others go on. */
-    private static Optional<Answer.Refused> noRoom(ClusterDraft draft, ReassignmentSpec spec) {
+    private static Optional<Answer.Refused> noRoom(ClusterDraft draft, ReassignmentSpec spec, Function<PartitionMove, List<Integer>> receivers) {
         CapacityCheck capacity = new CapacityCheck(draft);
         long growth = spec.moves().stream()
                 .mapToLong(move -> move.to().size() - move.from().size())
                 .sum();
         return capacity.ofBrokers(
-                        spec.moves().stream().map(PartitionMove::adding).toList())
+                        spec.moves().stream().map(receivers).toList())
                 .or(() -> capacity.of(ClusterLimit.REPLICAS, growth));
     }
 
@@ -96,6 +135,11 @@ final class ReassignmentAdmission {
                     ErrorCode.REASSIGNMENT_IN_PROGRESS,
                     name(move) + " is moved by reassignment " + taken.get(move.partition()));
         }
+        return Optional.empty();
+    }
+
+    private static Optional<Answer.Refused> changed(ClusterDraft draft, PartitionMove move) {
+        PartitionState state = Objects.requireNonNull(draft.partition(move.partition()));
         if (state.partitionEpoch() != move.partitionEpoch() || !state.replicas().equals(move.from())) {
             return refused(
                     ErrorCode.INVALID_UPDATE_VERSION,

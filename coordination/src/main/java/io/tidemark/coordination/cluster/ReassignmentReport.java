@@ -46,9 +46,9 @@ public final class ReassignmentReport {
                 .toList();
     }
 
-    private static ReassignmentStatus status(ClusterDraft draft, Reassignment reassignment) {
+    static ReassignmentStatus status(ClusterDraft draft, Reassignment reassignment) {
         ReassignmentSpec spec = reassignment.spec();
-        MoveSteps steps = new MoveSteps(draft.view());
+        MoveSteps steps = new MoveSteps(draft, reassignment);
         List<Move> moves = new ArrayList<>();
         List<Move> open = new ArrayList<>();
         MoveBatch batch = new MoveBatch(draft, spec);
@@ -64,13 +64,13 @@ public final class ReassignmentReport {
             moves.add(
                     next.isBlocked()
                             ? new Move(move, Step.BLOCKED, next.obstacle())
-                            : told(draft, move, next.action()));
+                            : told(draft, reassignment, move, next.action()));
             if (!mark.hasEnded()) {
                 open.add(moves.get(index));
                 batch.count(move, next.action());
             }
         }
-        boolean blocked = reassignment.state() == State.RUNNING && isStuck(open, batch);
+        boolean blocked = reassignment.state() == State.RUNNING && !open.isEmpty() && isStuck(open, batch);
         return new ReassignmentStatus(
                 spec.id(),
                 spec.owner(),
@@ -81,7 +81,10 @@ public final class ReassignmentReport {
                 spec.window(),
                 reassignment.acceptedAtMs(),
                 reassignment.blockedSinceMs(),
-                moves);
+                moves,
+                reassignment.note().duty(),
+                reassignment.note().reason(),
+                reassignment.note().endedAtMs());
     }
 
     /** Whether each move is blocked, or queued behind blocked ones. */
@@ -91,7 +94,7 @@ public final class ReassignmentReport {
                         each.step() == Step.BLOCKED || (each.step() == Step.QUEUED && !batch.hasRoomFor(each.move())));
     }
 
-    private static Move told(ClusterDraft draft, PartitionMove move, MoveSteps.Action action) {
+    private static Move told(ClusterDraft draft, Reassignment of, PartitionMove move, MoveSteps.Action action) {
         return switch (action) {
             case BEGIN -> new Move(move, Step.QUEUED, "");
             case COPY, REVERT -> new Move(move, Step.COPYING, "");
@@ -102,7 +105,7 @@ public final class ReassignmentReport {
             }
             case AWAIT_DELETION -> new Move(move, Step.DELETING_OLD, "");
             case END_DONE -> new Move(move, Step.DONE, "");
-            case END_CANCELLED -> new Move(move, Step.CANCELLED, "cancelled by an operator");
+            case END_CANCELLED -> new Move(move, Step.CANCELLED, of.isAutopilots() && of.note().overruledAtMs() == 0 ? "withdrawn by the autopilot" : "cancelled by an operator");
             case ABANDON -> new Move(move, Step.CANCELLED, "its topic was deleted");
         };
     }

@@ -8,7 +8,6 @@ import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.TopicPartition;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -26,19 +25,13 @@ import java.util.List;
 final class ReassignmentRequests {
     private ReassignmentRequests() {}
 
-    static void onRequested(ClusterDraft draft, ClusterEvent.ReassignmentRequested request) {
+    static void onRequested(ClusterDraft draft, ClusterEvent.ReassignmentRequested request, Takeover takeover) {
         ReassignmentSpec spec = request.spec();
         Reassignment known = draft.reassignments.now().get(spec.id());
         if (known == null) {
-            ReassignmentAdmission.refusal(draft, spec)
-                    .ifPresentOrElse(
-                            refused -> draft.reply(request.token(), refused),
-                            () -> adopt(
-                                    draft,
-                                    request.token(),
-                                    Reassignment.accepted(spec, request.nowMs()),
-                                    request.effect()));
-        } else if (known.spec().moves().equals(spec.moves())) {
+            ReassignmentAdmission.refusal(draft, spec, takeover)
+                    .ifPresentOrElse(refused -> draft.reply(request.token(), refused), () -> accept(draft, request, takeover));
+        } else if (!known.isAutopilots() && withoutOrigins(known.spec()).equals(withoutOrigins(spec))) {
             reply(draft, request.token(), List.of(known));
         } else {
             draft.refuse(
@@ -46,6 +39,23 @@ final class ReassignmentRequests {
                     ErrorCode.INVALID_REQUEST,
                     "reassignment " + spec.id() + " exists with other moves");
         }
+    }
+
+    private static void accept(ClusterDraft draft, ClusterEvent.ReassignmentRequested request, Takeover takeover) {
+        List<PartitionMove> moves = request.spec().moves().stream().map(takeover::rebased).toList();
+        Reassignment accepted = Reassignment.accepted(request.spec().withMoves(moves), request.nowMs());
+        if (request.effect() == Effect.APPLIED) {
+            takeover.take(moves);
+            store(draft, accepted);
+        }
+        reply(draft, request.token(), List.of(accepted));
+    }
+
+    /** What a repeated request has in common with the stored one, whose origins a {@link Takeover} may have changed. */
+    private static List<PartitionMove> withoutOrigins(ReassignmentSpec spec) {
+        return spec.moves().stream()
+                .map(move -> new PartitionMove(move.topicId(), move.partition(), move.partitionEpoch(), List.of(), move.to()))
+                .toList();
     }
 
     static void onAltered(ClusterDraft draft, ClusterEvent.ReassignmentAltered request) {
@@ -58,7 +68,7 @@ final class ReassignmentRequests {
         } else if (action instanceof ReassignmentAction.Throttle throttle && throttle.bytesPerSecond() < 0) {
             draft.refuse(request.token(), ErrorCode.INVALID_REQUEST, "the throttle is negative");
         } else if (allows(known.state(), action)) {
-            adopt(draft, request.token(), altered(known, action), request.effect());
+            adopt(draft, request, altered(known, action));
         } else {
             draft.refuse(
                     request.token(),
@@ -70,7 +80,7 @@ final class ReassignmentRequests {
     static void onAsked(ClusterDraft draft, ClusterEvent.ReassignmentsAsked request) {
         Reassignment known = draft.reassignments.now().get(request.id());
         if (request.id().isEmpty()) {
-            reply(draft, request.token(), draft.reassignments.now().values());
+            reply(draft, request.token(), draft.reassignments.now().values().stream().filter(each -> request.withAutopilot() || !each.isAutopilots()).toList());
         } else if (known != null) {
             reply(draft, request.token(), List.of(known));
         } else {
@@ -87,12 +97,11 @@ final class ReassignmentRequests {
 
     private static Reassignment altered(Reassignment known, ReassignmentAction action) {
         if (action instanceof ReassignmentAction.Throttle throttle) {
-            return known.withThrottle(throttle.bytesPerSecond());
+            Reassignment next = known.withThrottle(throttle.bytesPerSecond());
+            return known.isAutopilots() ? next.withNote(known.note().withFixedThrottle()) : next;
         }
         if (action instanceof ReassignmentAction.Cancel) {
-            List<Mark> marks =
-                    known.marks().stream().map(ReassignmentRequests::cancelled).toList();
-            return known.state().hasEnded() ? known : known.with(State.CANCELLING, marks);
+            return known.state().hasEnded() ? known : known.with(State.CANCELLING, known.marks()).cancelling(move -> true);
         }
         if (action instanceof ReassignmentAction.Resume) {
             return known.state() == State.WAITING ? known : known.with(State.RUNNING, known.marks());
@@ -119,20 +128,15 @@ final class ReassignmentRequests {
                     "reassignment " + known.id() + " has no open move of " + TopicRules.brief(partition.toString()));
             return;
         }
-        List<Mark> marks = new ArrayList<>(known.marks());
-        marks.set(index, cancelled(marks.get(index)));
-        adopt(draft, request.token(), known.with(known.state(), marks), request.effect());
+        adopt(draft, request, known.cancelling(move -> move.partition().equals(partition)));
     }
 
-    private static Mark cancelled(Mark mark) {
-        return mark == Mark.OPEN ? Mark.CANCELLING : mark;
-    }
-
-    private static void adopt(ClusterDraft draft, long token, Reassignment next, Effect effect) {
-        if (effect == Effect.APPLIED) {
-            store(draft, next);
+    private static void adopt(ClusterDraft draft, ClusterEvent.ReassignmentAltered request, Reassignment next) {
+        if (request.effect() == Effect.APPLIED) {
+            boolean cancels = request.action() instanceof ReassignmentAction.Cancel || request.action() instanceof ReassignmentAction.CancelMove;
+            store(draft, cancels ? AutopilotRequests.overruled(draft, next) : next);
         }
-        reply(draft, token, List.of(next));
+        reply(draft, request.token(), List.of(next));
     }
 
     /** Writes and logs the reassignment, unless it is unchanged. */

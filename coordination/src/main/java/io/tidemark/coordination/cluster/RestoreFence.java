@@ -95,6 +95,7 @@ public final class RestoreFence {
         if (!CleanupPause.isIn(draft.policy()) && draft.rules().keeps(SafetyRule.RESTORE_PAUSES_CLEANUP)) {
             draft.putPolicy(CleanupPause.addedTo(draft.policy()));
         }
+        EmptiedBrokers.onRestore(draft, reported);
         dropReassignments(draft, move -> true);
         if (reported.nextProducerId() > draft.producerIds().nextId()) {
             draft.putProducerIds(NO_BROKER, reported.nextProducerId());
@@ -108,7 +109,7 @@ public final class RestoreFence {
         draft.notice(
                 Notice.Kind.ZOOKEEPER_RESTORED,
                 "ZooKeeper was restored from a backup: no partition has a leader until brokers "
-                        + draft.view().known() + " have reported their logs. Retention and compaction wait for: "
+                        + EmptiedBrokers.others(draft.view()) + " have reported their logs. Retention and compaction wait for: "
                         + CleanupPause.END_COMMAND);
     }
 
@@ -128,7 +129,8 @@ public final class RestoreFence {
                 Optional.empty(),
                 StorageFormat.FIRST,
                 Collections.emptyMap(),
-                false);
+                false,
+                "");
     }
 
     /** Drops the unfinished reassignments that contain an {@code outdated} move. */

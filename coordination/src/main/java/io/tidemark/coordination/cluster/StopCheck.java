@@ -18,7 +18,7 @@ import java.util.SortedSet;
 /**
  * Whether brokers can be stopped together: each of their partitions keeps its min ISR of live valid members, and
  * is not having its leader switched by a reassignment, and every other broker is live, in sync and not drained. A broker that is
- * not registered counts as down until it is removed. A controller that has not settled yet answers no request, so neither this one.
+ * not registered counts as down until it is removed or {@linkplain EmptiedBrokers emptied}. A controller that has not settled yet answers no request, so neither this one.
  */
 final class StopCheck {
     /** Bounds the size of an answer. */
@@ -38,7 +38,8 @@ final class StopCheck {
         }
         List<StopObstacle> obstacles = new ArrayList<>();
         for (BrokerStatus other : new BrokerCensus(draft).all()) {
-            if (!stopping.contains(other.id()) && other.state() != BrokerStatus.State.REMOVED) {
+            if (!stopping.contains(other.id()) && other.state() != BrokerStatus.State.REMOVED
+                    && !draft.policy().emptied().contains(other.id())) {
                 ofBroker(other).ifPresent(obstacles::add);
             }
         }

@@ -3,13 +3,10 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.internal.PersistentSortedMap;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that are not being deleted, with the totals that limits apply to. Immutable. A change costs in proportion to the
@@ -17,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicTable {
     private static final TopicTable EMPTY = new TopicTable(
-            PersistentSortedMap.empty(), PersistentSortedMap.empty(), PersistentSortedMap.empty(), 0, 0, 0, 0);
+            PersistentSortedMap.empty(), PersistentSortedMap.empty(), ReplicaCounts.NONE, 0, 0, 0, 0);
 
     private final PersistentSortedMap<String, Topic> byName;
 
     /** The names that contain a dot, by {@link #dottedKey}. */
     private final PersistentSortedMap<String, String> dotted;
 
-    private final PersistentSortedMap<Integer, Integer> replicasByBroker;
+    private final ReplicaCounts counts;
     private final long partitions;
     private final long nameBytes;
     private final long overrideBytes;
@@ -33,14 +30,14 @@ final class TopicTable {
     private TopicTable(
             PersistentSortedMap<String, Topic> byName,
             PersistentSortedMap<String, String> dotted,
-            PersistentSortedMap<Integer, Integer> replicasByBroker,
+            ReplicaCounts counts,
             long partitions,
             long nameBytes,
             long overrideBytes,
             long mirrorPartitions) {
         this.byName = byName;
         this.dotted = dotted;
-        this.replicasByBroker = replicasByBroker;
+        this.counts = counts;
         this.partitions = partitions;
         this.nameBytes = nameBytes;
         this.overrideBytes = overrideBytes;
@@ -60,7 +57,11 @@ final class TopicTable {
     }
 
     SortedMap<Integer, Integer> replicasByBroker() {
-        return replicasByBroker;
+        return counts.assigned();
+    }
+
+    ReplicaCounts counts() {
+        return counts;
     }
 
     long partitions() {
@@ -97,7 +98,7 @@ final class TopicTable {
             return new TopicTable(
                     byName.with(name, topic),
                     name.contains(".") ? dotted.with(dottedKey(name), name) : dotted,
-                    recounted(PersistentSortedMap.empty(), topic.partitions()),
+                    counts.after(PersistentSortedMap.empty(), topic.partitions()),
                     partitions + topic.partitions().size(),
                     nameBytes + ClusterUsage.nameBytes(name),
                     overrideBytes + ClusterUsage.overrideBytes(topic.configs()),
@@ -106,7 +107,7 @@ final class TopicTable {
         return new TopicTable(
                 byName.with(name, topic),
                 dotted,
-                recounted(old.partitions(), topic.partitions()),
+                counts.after(old.partitions(), topic.partitions()),
                 partitions + topic.partitions().size() - old.partitions().size(),
                 nameBytes,
                 overrideBytes + ClusterUsage.overrideBytes(topic.configs()) - ClusterUsage.overrideBytes(old.configs()),
@@ -119,7 +120,7 @@ final class TopicTable {
         return new TopicTable(
                 byName.without(name),
                 dotted.without(dottedKey(name)),
-                recounted(old.partitions(), PersistentSortedMap.empty()),
+                counts.after(old.partitions(), PersistentSortedMap.empty()),
                 partitions - old.partitions().size(),
                 nameBytes - ClusterUsage.nameBytes(name),
                 overrideBytes - ClusterUsage.overrideBytes(old.configs()),
@@ -130,23 +131,6 @@ final class TopicTable {
         return topic.mirror().mode() == MirrorState.Mode.NONE
                 ? 0
                 : topic.partitions().size();
-    }
-
-    private PersistentSortedMap<Integer, Integer> recounted(
-            SortedMap<Integer, VersionedState> before, SortedMap<Integer, VersionedState> after) {
-        SortedMap<Integer, Integer> counts = new TreeMap<>();
-        PersistentSortedMap.copyOf(after).forEachDifference(PersistentSortedMap.copyOf(before), (number, old, now) -> {
-            if (!replicas(old).equals(replicas(now))) {
-                replicas(old).forEach(broker -> counts.merge(broker, -1, Integer::sum));
-                replicas(now).forEach(broker -> counts.merge(broker, 1, Integer::sum));
-            }
-        });
-        counts.replaceAll((broker, change) -> replicasByBroker.getOrDefault(broker, 0) + change);
-        return replicasByBroker.withAll(counts);
-    }
-
-    private static List<Integer> replicas(@Nullable VersionedState partition) {
-        return partition == null ? List.of() : partition.state().replicas();
     }
 
     /** Sorts names that are alike next to each other; no name contains a slash. */

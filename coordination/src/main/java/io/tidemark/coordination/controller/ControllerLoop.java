@@ -9,6 +9,7 @@ import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Decision;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.coordination.cluster.Notice;
+import io.tidemark.coordination.internal.AutopilotControl;
 import io.tidemark.coordination.internal.StoreAccess;
 import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
@@ -221,6 +222,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 unreadable.refusal(event).ifPresentOrElse(answer, () -> current.request(event, answer));
             }
         });
+    }
+
+    /** What the autopilot in this broker may ask of it. Not part of the API. */
+    public AutopilotControl autopilot() {
+        return new AutopilotPort(this, ports);
     }
 
     /** The committed state while this broker is the controller; empty otherwise. */

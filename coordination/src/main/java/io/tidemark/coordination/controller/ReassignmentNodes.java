@@ -78,7 +78,8 @@ final class ReassignmentNodes {
                 marks,
                 header.endNumber(),
                 header.chunks(),
-                version));
+                version,
+                header.note()));
     }
 
     private static ZkContent.Reassignment header(Reassignment reassignment) {
@@ -96,7 +97,8 @@ final class ReassignmentNodes {
                 reassignment.blockedSinceMs(),
                 reassignment.endNumber(),
                 reassignment.chunks(),
-                marks.toString());
+                marks.toString(),
+                reassignment.note());
     }
 
     private static char letter(Mark mark) {

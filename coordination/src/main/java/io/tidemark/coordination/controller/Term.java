@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -116,7 +117,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         if (over) {
             return;
         }
-        Decision decision = machine.decide(decided, event, ports.clock().earliestWallMs());
+        Decision decision = machine.decide(decided, event, ports.clock().earliestWallMs(), monotonicMs());
         Runnable onCommitted = changesLeaders(decision) ? electing.get() : () -> {};
         decided = decision.next();
         Pending entry = new Pending(decision);
@@ -136,6 +137,12 @@ final class Term implements UpdateSource, Pushes.Outcome {
                 onOver.run();
             }
         });
+    }
+
+    private long monotonicMs() {
+        return machine.rules().keeps(SafetyRule.GONE_BY_MONOTONIC_TIME)
+                ? TimeUnit.NANOSECONDS.toMillis(ports.clock().monotonicNs())
+                : ports.clock().wallMs();
     }
 
     private boolean changesLeaders(Decision decision) {

@@ -244,6 +244,9 @@ public final class ZkCodec {
         if (!added.isEmpty()) {
             node.getAddedBuilder().putAllOverrides(added);
         }
+        if (!policy.emptied().isEmpty()) {
+            node.getEmptiedBuilder().addAllReplicas(policy.emptied());
+        }
         return ZkJson.print(node.build(), carry);
     }
 
@@ -271,7 +274,7 @@ public final class ZkCodec {
             // The first release leaves the added overrides behind when it removes a broker.
             configs.keySet().removeAll(read.getRemovedList());
             return new BrokerPolicy(
-                    new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs);
+                    new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs, new TreeSet<>(read.getEmptied().getReplicasList()));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import io.tidemark.coordination.internal.ReassignmentNote;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
 import io.tidemark.model.DailyWindow;
@@ -77,5 +78,22 @@ public final class ZkContent {
             long blockedSinceMs,
             long endNumber,
             int chunks,
-            String marks) {}
+            String marks,
+            ReassignmentNote note) {
+        /** An operator's, without the time of its end. */
+        public Reassignment(
+            String owner,
+            ReassignmentStatus.State state,
+            long throttleBytesPerSecond,
+            int batchSize,
+            int movesPerBroker,
+            DailyWindow window,
+            long acceptedAtMs,
+            long blockedSinceMs,
+            long endNumber,
+            int chunks,
+            String marks) {
+            this(owner, state, throttleBytesPerSecond, batchSize, movesPerBroker, window, acceptedAtMs, blockedSinceMs, endNumber, chunks, marks, ReassignmentNote.NONE);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.tidemark.coordination.zookeeper;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.tidemark.coordination.internal.ReassignmentNote;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
 import io.tidemark.model.BrokerCapacity;
@@ -93,6 +94,9 @@ final class ZkMessages {
         if (registration.hasStore()) {
             node.setHasStore(true);
         }
+        if (!registration.softwareVersion().isEmpty()) {
+            node.setSoftwareVersion(registration.softwareVersion());
+        }
         return node.setVersion(VERSION)
                 .setProcessNonce(registration.processNonce())
                 .setClient(endpoint(registration.client()))
@@ -121,7 +125,8 @@ final class ZkMessages {
                 StorageFormat.orFirst(node.getMaxFormat()),
                 node.getKafkaListeners().getByNameMap().entrySet().stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, entry -> endpoint(entry.getValue()))),
-                node.getHasStore());
+                node.getHasStore(),
+                node.getSoftwareVersion());
     }
 
     private static BrokerCapacity capacity(StoredCapacity stored) {
@@ -253,8 +258,18 @@ final class ZkMessages {
     }
 
     static ReassignmentNode reassignment(ZkContent.Reassignment header) {
-        return ReassignmentNode.newBuilder()
-                .setVersion(VERSION)
+        ReassignmentNode.Builder node = ReassignmentNode.newBuilder();
+        ReassignmentNote note = header.note();
+        if (!note.duty().isEmpty()) {
+            node.setDuty(note.duty())
+                    .setReason(note.reason())
+                    .setOverruledAtMs(note.overruledAtMs())
+                    .setThrottleFixed(note.throttleFixed());
+        }
+        if (note.endedAtMs() != 0) {
+            node.setEndedAtMs(note.endedAtMs());
+        }
+        return node.setVersion(VERSION)
                 .setOwner(header.owner())
                 .setState(header.state().name())
                 .setThrottleBytesPerSecond(header.throttleBytesPerSecond())
@@ -285,7 +300,8 @@ final class ZkMessages {
                 node.getBlockedSinceMs(),
                 node.getEndNumber(),
                 node.getChunks(),
-                node.getMarks());
+                node.getMarks(),
+                new ReassignmentNote(node.getDuty(), node.getReason(), node.getEndedAtMs(), node.getOverruledAtMs(), node.getThrottleFixed()));
     }
 
     static StoredMove move(PartitionMove move) {

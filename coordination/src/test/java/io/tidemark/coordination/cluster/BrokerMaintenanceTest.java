@@ -68,7 +68,6 @@ final class BrokerMaintenanceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             drain 9                   | INVALID_REQUEST  | broker 9 has never registered; the brokers are [1, 2, 3, 4]
-            lose 3, drain 3           | POLICY_VIOLATION | broker 3 is not live
             lose 3, remove 3          | POLICY_VIOLATION | broker 3 still holds 1 replica
             remove 4                  | POLICY_VIOLATION | broker 4 is still running
             vanish 4, remove 4        | POLICY_VIOLATION | broker 4 is still running

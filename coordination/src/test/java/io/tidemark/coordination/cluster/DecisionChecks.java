@@ -91,7 +91,7 @@ final class DecisionChecks {
         }
     }
 
-    /** I21: replicas change by an open move alone, and the origin's go only when all of the target are in sync. */
+    /** I21: replicas change by an open move alone, and the origin's go only when all of the target are in sync, or the autopilot's move ends early. */
     private static void checkReplicas(ClusterState before, PartitionState old, PartitionState now) {
         if (now.replicas().equals(old.replicas())) {
             return;
@@ -101,7 +101,15 @@ final class DecisionChecks {
                 .filter(each -> each.partition().equals(now.partition()))
                 .findFirst()
                 .orElseThrow();
-        if (!now.replicas().containsAll(move.from())) {
+        boolean autopilots = before.reassignments().values().stream()
+                .anyMatch(each -> each.isAutopilots() && each.openMoves().contains(move));
+        if (autopilots && move.adding().stream().anyMatch(old::inIsr)) {
+            assertThat(now.replicas()).hasSameSizeAs(move.to()).containsAnyElementsOf(move.adding());
+            if (!old.isrIds().containsAll(now.replicas())) {
+                assertThat(now.replicas()).containsAll(old.isrIds());
+                assertThat(old.eligible()).allMatch(member -> now.isReplica(member.brokerId()));
+            }
+        } else if (!now.replicas().containsAll(move.from())) {
             assertThat(now.replicas()).isEqualTo(move.to());
             assertThat(old.isrIds()).containsAll(move.to());
         }

@@ -90,6 +90,7 @@ final class MoveFixture {
     /** The wall clock, which begins at midnight, moves on; the timer fires if it is due then. */
     void pass(Duration time) {
         nowMs += time.toMillis();
+        cluster.timeIs(nowMs);
         if (dueMs <= nowMs) {
             dueMs = Long.MAX_VALUE;
             settle(cluster.on(new ClusterEvent.ReassignmentsDue(nowMs)));

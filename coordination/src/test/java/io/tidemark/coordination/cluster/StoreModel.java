@@ -19,11 +19,13 @@ final class StoreModel {
     private final SortedMap<TopicId, TierPurge> purges = new TreeMap<>();
     private final SortedMap<String, VersionedLink> links = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
+    private VersionedPolicy policy = VersionedPolicy.NONE;
 
     ClusterState load(int controllerEpoch) {
         return ClusterState.loaded(
                         controllerEpoch, incarnations.values(), topics.values(), deleting.values(), producerIds)
                 .withPendingDeletions(pendingDeletions.values())
+                .withPolicy(policy)
                 .withPurges(purges.values())
                 .withLinks(links.values())
                 .withReassignments(reassignments.values());
@@ -102,6 +104,9 @@ final class StoreModel {
         } else if (write instanceof StateWrite.RemoveLink remove) {
             assertThat(Objects.requireNonNull(links.remove(remove.name())).version())
                     .isEqualTo(remove.expectedVersion());
+        } else if (write instanceof StateWrite.PutBrokerPolicy put) {
+            assertThat(put.expectedVersion()).isEqualTo(policy.version());
+            policy = new VersionedPolicy(put.policy(), put.expectedVersion() + 1);
         }
     }
 

@@ -208,6 +208,7 @@ public final class BrokerAssembly {
                         new BrokerCapacity(context.environment().budget().maxReplicas(), false))
                 .withMaxFormat(StorageFormat.LATEST)
                 .withStore(context.environment().bucket().isPresent())
+                .withSoftwareVersion(context.environment().softwareVersion())
                 .withKafkaListeners(advertised.kafkaListeners());
         return advertised.kafka().map(self::withKafka).orElse(self);
     }

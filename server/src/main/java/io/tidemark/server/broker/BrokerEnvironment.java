@@ -14,6 +14,7 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.Scheduler;
+import io.tidemark.runtime.internal.BuildVersion;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.clock.ClockMonitor;
 import io.tidemark.server.clock.ClusterClock;
@@ -108,6 +109,11 @@ public interface BrokerEnvironment {
     /** A follower's pause after the first failure of a fetch. It doubles up to {@code replica.fetch.backoff.ms}. */
     default Duration firstFetchBackoff() {
         return FIRST_FETCH_BACKOFF;
+    }
+
+    /** What the broker registers as its version. The autopilot holds still while brokers' versions differ. */
+    default String softwareVersion() {
+        return BuildVersion.forPeople();
     }
 
     MeterRegistry registry();

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   replicas come                   as adding ones, out of sync
- *   replicas of the origin go       all who remain were in sync, validly
+ *   replicas of the origin go       all who remain were in sync, validly; or, with the autopilot, a new one was and none who goes
+ *                                   was counted on
  *   adding replicas go (a cancel)   the origin remains, in its order; if one who goes was counted on, min ISR valid members remain
  *   any replica goes                the leader epoch rises, and those who remain keep their places
  *   a copy is to be deleted         never that of a replica
@@ -26,10 +27,10 @@ final class CopiesKept implements Invariant {
 
     @Override
     public void afterEvent(Look look) {
-        look.steps().forEach(this::check);
+        look.steps().forEach(step -> check(step, look.hasAutopilotMoved()));
     }
 
-    void check(StateStep step) {
+    void check(StateStep step, boolean withAutopilot) {
         PartitionState before = step.before();
         PartitionState after = step.after();
         require(
@@ -44,23 +45,24 @@ final class CopiesKept implements Invariant {
                 step,
                 "a new replica is counted on");
         if (!after.replicas().containsAll(before.replicas())) {
-            checkRemoval(step, before, after);
+            checkRemoval(step, before, after, withAutopilot);
         }
     }
 
-    private void checkRemoval(StateStep step, PartitionState before, PartitionState after) {
+    private void checkRemoval(StateStep step, PartitionState before, PartitionState after, boolean withAutopilot) {
         List<Member> staying = before.isr().stream()
                 .filter(member -> after.isReplica(member.brokerId()))
                 .toList();
         long valid = staying.stream().filter(step::isValid).count();
         require(after.isr().equals(staying), step, "the in-sync set changes beside the replicas");
         require(after.leaderEpoch() > before.leaderEpoch(), step, "a replica goes within a leader epoch");
+        boolean countedOn = Stream.concat(before.isr().stream(), before.eligible().stream())
+                .anyMatch(member -> !after.isReplica(member.brokerId()));
         if (after.replicas().equals(before.replicas().subList(0, before.replicationFactor()))) {
-            boolean countedOn = Stream.concat(before.isr().stream(), before.eligible().stream())
-                    .anyMatch(member -> !after.isReplica(member.brokerId()));
             require(!countedOn || valid >= after.effectiveMinIsr(), step, "a cancel drops copies that records rest on");
         } else {
-            require(valid == after.replicas().size(), step, "old replicas go before the target is in sync");
+            boolean mayEndEarly = withAutopilot && !countedOn && before.movement().adding().stream().anyMatch(after::inIsr);
+            require(mayEndEarly || valid == after.replicas().size(), step, "old replicas go before the target is in sync");
         }
     }
 

@@ -53,6 +53,10 @@ final class Look {
         return steps;
     }
 
+    boolean hasAutopilotMoved() {
+        return history.states.hasAutopilotMoved();
+    }
+
     /** Success that brokers answered under acks=all, in order. */
     List<Acknowledged> acknowledged() {
         return acknowledged;

@@ -40,6 +40,7 @@ final class StateWatch implements ZkTree.Changes {
     private List<StateStep> steps = new ArrayList<>();
     private int controllerEpoch = -1;
     private boolean livesChanged;
+    private boolean autopilotMoved;
 
     private record TopicText(String text, ZkContent.Topic topic) {}
 
@@ -56,6 +57,8 @@ final class StateWatch implements ZkTree.Changes {
             onTopic(path.substring(ZkPaths.TOPICS.length() + 1));
         } else if (path.startsWith(ZkPaths.BROKER_INCARNATIONS + "/")) {
             onIncarnation(path);
+        } else if (path.startsWith(ZkPaths.REASSIGNMENTS + "/autopilot-")) {
+            autopilotMoved = true;
         } else if (path.equals(ZkPaths.CONTROLLER_EPOCH)) {
             ZkNode node = tree.get(path).value();
             controllerEpoch = node == null
@@ -135,6 +138,11 @@ final class StateWatch implements ZkTree.Changes {
     /** Whether the partition's topic allows unclean elections. */
     boolean allowsUnclean(TopicPartition partition) {
         return mayBeUnclean.contains(partition.topic());
+    }
+
+    /** Whether a reassignment of the autopilot was ever stored. */
+    boolean hasAutopilotMoved() {
+        return autopilotMoved;
     }
 
     /** The writes since the last call, in order. */

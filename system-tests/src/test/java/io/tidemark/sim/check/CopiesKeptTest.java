@@ -41,18 +41,21 @@ final class CopiesKeptTest {
     // I21. Fails if: CopiesKept does not look at writes that take replicas away
     @ParameterizedTest
     @CsvSource({
-        "123, 34, 1, before the target is in sync",
-        "13, 12, 1, a cancel drops copies",
-        "1234, 12, 0, within a leader epoch",
-        "12, 12345, 0, a new replica is counted on"
+        "123, 34, 1, false, before the target is in sync",
+        "3, 34, 1, false, before the target is in sync",
+        "13, 34, 1, true, before the target is in sync",
+        "1, 14, 1, true, before the target is in sync",
+        "13, 12, 1, false, a cancel drops copies",
+        "1234, 12, 0, false, within a leader epoch",
+        "12, 12345, 0, false, a new replica is counted on"
     })
-    void shouldFindWritesThatEndangerCopies(String inSync, String replicas, int leaderEpoch, String found) {
+    void shouldFindWritesThatEndangerCopies(String inSync, String replicas, int leaderEpoch, boolean withAutopilot, String found) {
         SortedMap<Integer, RecordedLife> lives = new TreeMap<>();
         ids("1234").forEach(id -> lives.put(id, new RecordedLife(1, 1)));
         PartitionState before = state("1234", inSync, 0, new Movement(ids("34"), ids("12"), 0, List.of()));
         StateStep step = new StateStep(before, state(replicas, inSync, leaderEpoch, Movement.NONE), 1, lives, 0);
 
-        assertThatThrownBy(() -> new CopiesKept().check(step))
+        assertThatThrownBy(() -> new CopiesKept().check(step, withAutopilot))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining(found);
     }

@@ -32,7 +32,7 @@ record Planning(Context context) {
                 .answer("cannot list reassignments", context.admin().listReassignments());
         Metadata metadata = context.cluster()
                 .answer("cannot describe the cluster", context.admin().describeCluster());
-        ClusterLayout layout = Layouts.read(context.admin(), metadata, reassignments);
+        ClusterLayout layout = Layouts.readForPlanning(context.admin(), metadata, reassignments);
         Plan plan = PlanFile.read(file, layout, notes::add);
         return Outcome.Made.of(file, plan, notes, layout, reassignments);
     }

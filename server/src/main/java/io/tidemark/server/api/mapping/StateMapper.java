@@ -186,6 +186,7 @@ public final class StateMapper {
                 .setContinuesEpoch(broker.continuesEpoch())
                 .setMaxFormat(broker.maxFormat())
                 .setHasStore(broker.hasStore())
+                .setSoftwareVersion(broker.softwareVersion())
                 .putAllKafkaListeners(ListenersMapper.toWire(broker.kafkaListeners()))
                 .build();
     }
@@ -205,13 +206,15 @@ public final class StateMapper {
                 wire.hasKafka() ? Optional.of(fromWire(wire.getKafka())) : Optional.empty(),
                 StorageFormat.orFirst(wire.getMaxFormat()),
                 ListenersMapper.fromWire(wire.getKafkaListenersMap()),
-                wire.getHasStore());
+                wire.getHasStore(),
+                wire.getSoftwareVersion());
     }
 
     private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {
         var wire = io.tidemark.wire.internal.v1.BrokerPolicy.newBuilder()
                 .addAllDrained(policy.drained())
-                .addAllRemoved(policy.removed());
+                .addAllRemoved(policy.removed())
+                .addAllEmptied(policy.emptied());
         policy.configs()
                 .forEach((id, configs) -> wire.putOverrides(
                         id, ConfigOverrides.newBuilder().putAllConfigs(configs).build()));
@@ -221,6 +224,6 @@ public final class StateMapper {
     private static BrokerPolicy fromWire(io.tidemark.wire.internal.v1.BrokerPolicy wire) {
         SortedMap<Integer, SortedMap<String, String>> configs = new TreeMap<>();
         wire.getOverridesMap().forEach((id, each) -> configs.put(id, new TreeMap<>(each.getConfigsMap())));
-        return new BrokerPolicy(new TreeSet<>(wire.getDrainedList()), new TreeSet<>(wire.getRemovedList()), configs);
+        return new BrokerPolicy(new TreeSet<>(wire.getDrainedList()), new TreeSet<>(wire.getRemovedList()), configs, new TreeSet<>(wire.getEmptiedList()));
     }
 }
