@@ -22,4 +22,9 @@ public interface Pinger {
 
     /** Calls {@code response} at most once, on any thread; not at all if the broker does not respond within {@code timeout}. */
     void ping(BrokerRegistration broker, Port port, Duration timeout, Consumer<Pong> response);
+
+    /** As {@link #ping} of the peer address, on a connection that is not renewed: one lost SYN would be a second of silence. */
+    default void pingSteadily(BrokerRegistration broker, Duration timeout, Runnable response) {
+        ping(broker, Port.PEER, timeout, pong -> response.run());
+    }
 }

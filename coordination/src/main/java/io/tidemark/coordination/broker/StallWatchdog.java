@@ -1,5 +1,6 @@
 package io.tidemark.coordination.broker;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.tidemark.runtime.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -11,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +28,7 @@ public final class StallWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
 
     private final List<Watched> watched = new CopyOnWriteArrayList<>();
+    private final List<Watched> urgent = new CopyOnWriteArrayList<>();
     private volatile Optional<String> stall = Optional.empty();
 
     /** A thread or a disk. */
@@ -59,7 +60,31 @@ public final class StallWatchdog {
      * @param progress a number that changes whenever that thread completes other work
      */
     public void watchThread(String name, Executor executor, ToLongFunction<Thread> progress) {
-        Heartbeat heartbeat = new Heartbeat(executor, progress);
+        watchHeartbeat(name, new Heartbeat(executor, progress, new AtomicReference<>()));
+    }
+
+    /** Watches a part that acknowledgements wait on, for {@link #checkUrgent} only. Not part of the API. */
+    public void watchUrgent(String name, Part part) {
+        urgent.add(new Watched(name, part));
+    }
+
+    /** As {@link #watchThread}, and for {@link #checkUrgent} too. Not part of the API. */
+    public void watchUrgentThread(String name, Executor executor, ToLongFunction<Thread> progress) {
+        AtomicReference<Thread> thread = new AtomicReference<>();
+        watchHeartbeat(name, new Heartbeat(executor, progress, thread));
+        watchUrgent("thread " + name, new Heartbeat(executor, progress, thread));
+    }
+
+    /**
+     * Checks the parts that acknowledgements wait on. Call from one thread. Not part of the API.
+     *
+     * @return what has made no progress in that many of these checks; empty if all is well
+     */
+    public Optional<String> checkUrgent(int checks) {
+        return check(urgent, checks);
+    }
+
+    private void watchHeartbeat(String name, Heartbeat heartbeat) {
         // The first heartbeat finds out which thread it is, so it must run before any long task.
         heartbeat.send();
         watch("thread " + name, heartbeat);
@@ -73,7 +98,7 @@ public final class StallWatchdog {
      */
     public void start(Scheduler scheduler, Duration timeout, Consumer<Optional<String>> onChange) {
         scheduler.schedule(timeout.dividedBy(CHECKS), () -> {
-            Optional<String> found = check();
+            Optional<String> found = check(watched, CHECKS);
             if (!found.equals(stall)) {
                 found.ifPresentOrElse(
                         text -> LOG.warn("this broker is stalled: {}", text),
@@ -90,12 +115,12 @@ public final class StallWatchdog {
         return stall;
     }
 
-    private Optional<String> check() {
+    private static Optional<String> check(List<Watched> parts, int limit) {
         // The threads of a pool share a name.
         Set<String> stalled = new LinkedHashSet<>();
-        for (Watched each : watched) {
+        for (Watched each : parts) {
             each.checks = each.part.isWaiting() ? each.checks + 1 : 0;
-            if (each.checks >= CHECKS) {
+            if (each.checks >= limit) {
                 stalled.add(each.name);
             }
         }
@@ -105,18 +130,19 @@ public final class StallWatchdog {
     private static final class Heartbeat implements Part {
         private final Executor executor;
         private final ToLongFunction<Thread> progress;
-        private volatile @Nullable Thread thread;
+        private final AtomicReference<Thread> thread;
         private volatile boolean queued;
         private long lastProgress;
 
-        Heartbeat(Executor executor, ToLongFunction<Thread> progress) {
+        Heartbeat(Executor executor, ToLongFunction<Thread> progress, AtomicReference<Thread> thread) {
             this.executor = executor;
             this.progress = progress;
+            this.thread = thread;
         }
 
         @Override
         public boolean isWaiting() {
-            Thread known = thread;
+            Thread known = thread.get();
             long before = lastProgress;
             lastProgress = known == null ? 0 : progress.applyAsLong(known);
             if (queued) {
@@ -130,7 +156,7 @@ public final class StallWatchdog {
             queued = true;
             try {
                 executor.execute(() -> {
-                    thread = Thread.currentThread();
+                    thread.set(Thread.currentThread());
                     queued = false;
                 });
             } catch (RejectedExecutionException e) {

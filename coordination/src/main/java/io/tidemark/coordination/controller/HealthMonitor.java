@@ -32,9 +32,13 @@ import org.slf4j.LoggerFactory;
  * <p>In each round it pings every other registered broker, publishes its findings if they have changed, and evaluates the reports of
  * all brokers ({@link HealthVerdict}). Reports travel through ZooKeeper because that is the channel that still works. A healthy
  * cluster writes nothing. The same reports say who reaches the store of tiered topics ({@link StoreTrials}).
+ * {@link SilentBrokers} adds a shorter limit, with faster rounds of its own.
  */
 public final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+    /** Below the default silence timeout, so that a broker that has left is not found silent. */
+    private static final Duration LATEST_READ = Duration.ofSeconds(1);
 
     private final ControllerPorts ports;
     private final ZkSession session;
@@ -45,6 +49,7 @@ public final class HealthMonitor {
     private final SupersededLeaders superseded;
     private final @Nullable StoreAccess store;
     private final StoreTrials trials;
+    private final SilentBrokers silent;
     private final SortedMap<Integer, PingHistory> histories = new TreeMap<>();
 
     /** By broker id, the client address at which it last responded. */
@@ -54,7 +59,11 @@ public final class HealthMonitor {
     private SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
     private SortedMap<Integer, HealthReport> reports = new TreeMap<>();
     private SortedMap<Integer, String> unresponsive = new TreeMap<>();
+    private SortedMap<Integer, Impairment> byLongLimit = new TreeMap<>();
+    private SortedMap<Integer, Impairment> byShortLimit = new TreeMap<>();
+    private HealthReport observed = HealthReport.EMPTY;
     private boolean connected;
+    private boolean reportsAreCurrent;
     private boolean writing;
     private boolean stopped;
 
@@ -81,6 +90,7 @@ public final class HealthMonitor {
         this.superseded = new SupersededLeaders(session, setup.replicas());
         this.store = controller.store();
         this.trials = new StoreTrials(ports.brokerId());
+        this.silent = new SilentBrokers(ports, setup, controller.verdicts(), this::afterSilenceEvaluation);
     }
 
     void start() {
@@ -94,12 +104,19 @@ public final class HealthMonitor {
 
     void stop() {
         stopped = true;
+        silent.stop();
         unwatch();
     }
 
     private void unwatch() {
         watches.forEach(BrokerWatch::close);
         watches.clear();
+        reportsAreCurrent = false;
+        passOnReports();
+    }
+
+    private void passOnReports() {
+        silent.reportsAre(new SilenceReports(brokers, reports), reportsAreCurrent);
     }
 
     private void watch() {
@@ -109,14 +126,21 @@ public final class HealthMonitor {
         // The first broker that monitors creates the parent. Requests are ordered, so the watch below finds it.
         session.create(ZkPaths.BROKER_HEALTH, "", CreateMode.PERSISTENT, created -> {});
         // Registrations are read a round late, so that these reads do not compete with a failover.
-        watches.add(BrokerWatch.ofRegistrations(
-                session, read -> ports.loop().schedule(round, read), read -> brokers = read));
+        Duration delay = round.compareTo(LATEST_READ) < 0 ? round : LATEST_READ;
+        watches.add(BrokerWatch.ofRegistrations(session, read -> ports.loop().schedule(delay, read), read -> {
+            brokers = read;
+            passOnReports();
+        }));
         watches.add(new BrokerWatch<>(
                 session,
                 ZkPaths.BROKER_HEALTH,
                 (id, node) -> Optional.of(HealthReport.decode(node.data())),
                 Runnable::run,
-                read -> reports = read));
+                read -> {
+                    reports = read;
+                    reportsAreCurrent = true;
+                    passOnReports();
+                }));
         watches.forEach(BrokerWatch::start);
     }
 
@@ -126,12 +150,13 @@ public final class HealthMonitor {
             return;
         }
         ports.loop().schedule(round, this::runRound);
-        HealthReport own = observe();
+        silent.startIfEnabled();
+        observed = observe();
         if (watches.stream().anyMatch(BrokerWatch::hasFailed)) {
             unwatch();
             watch();
         } else if (connected) {
-            publish(own);
+            publish();
             evaluate();
         }
     }
@@ -189,12 +214,15 @@ public final class HealthMonitor {
                             history.onPong(port, pong);
                             if (port == Port.CLIENT) {
                                 reachedClients.put(broker.id(), broker.client());
+                            } else {
+                                silent.onResponse(broker);
                             }
                         }));
     }
 
     /** Replaces the node instead of setting it, so that one watch on the parent sees every change. The next round repeats a failed write. */
-    private void publish(HealthReport own) {
+    private void publish() {
+        HealthReport own = observed.withSilent(silent.findings());
         HealthReport stored = reports.get(ports.brokerId());
         HealthReport before = stored == null ? HealthReport.EMPTY : stored;
         if (writing || own.equals(before)) {
@@ -211,6 +239,9 @@ public final class HealthMonitor {
         if (!own.findings().equals(before.findings())) {
             LOG.info("broker {} reports these brokers as unresponsive: {}", ports.brokerId(), own.findings());
         }
+        if (!own.silent().equals(before.silent())) {
+            LOG.info("broker {} reports these brokers as silent: {}", ports.brokerId(), own.silent().keySet());
+        }
         if (!own.store().equals(before.store())) {
             LOG.info(
                     "broker {} reports its store as {}; brokers that are to take its tiered partitions: {}",
@@ -223,7 +254,38 @@ public final class HealthMonitor {
     }
 
     private void evaluate() {
-        SortedMap<Integer, Impairment> impairments = verdict.nextRound(brokers, reports);
+        byLongLimit = verdict.nextRound(brokers, reports);
+        announceImpairments();
+        controller.storesAre(storeReports());
+        controller.replaceControllerIf(other -> verdict.shouldReplace(other, ports.brokerId()));
+        if (unresponsive.containsKey(ports.brokerId())) {
+            superseded.check();
+        }
+    }
+
+    private void afterSilenceEvaluation() {
+        int self = ports.brokerId();
+        if (reportsAreCurrent && !silent.findings().equals(reports.getOrDefault(self, HealthReport.EMPTY).silent())) {
+            publish();
+        }
+        // Only changes, since the controller goes through all partitions for each.
+        SortedMap<Integer, Impairment> latest = silent.impairments();
+        if (!latest.equals(byShortLimit)) {
+            byShortLimit = latest;
+            announceImpairments();
+        }
+        // A broker that is unfit by the long limit would be replaced in turn.
+        if (reportsAreCurrent && verdict.isFitToControl(self)) {
+            controller.replaceControllerIf(silent::shouldReplace);
+            if (silent.isDemoted(self)) {
+                superseded.check();
+            }
+        }
+    }
+
+    private void announceImpairments() {
+        SortedMap<Integer, Impairment> impairments = new TreeMap<>(byLongLimit);
+        byShortLimit.forEach((id, impairment) -> impairments.merge(id, impairment, HealthMonitor::graver));
         SortedMap<Integer, String> reasons = new TreeMap<>();
         impairments.forEach((id, impairment) -> {
             if (impairment.level() == Impairment.Level.UNRESPONSIVE) {
@@ -236,10 +298,10 @@ public final class HealthMonitor {
             setup.onUnresponsive().accept(Collections.unmodifiableSortedMap(reasons));
         }
         controller.impairmentsAre(impairments);
-        controller.storesAre(storeReports());
-        controller.replaceControllerIf(other -> verdict.shouldReplace(other, ports.brokerId()));
-        if (reasons.containsKey(ports.brokerId())) {
-            superseded.check();
-        }
+    }
+
+    private static Impairment graver(Impairment byLong, Impairment byShort) {
+        Impairment.Level gravest = Impairment.Level.UNRESPONSIVE;
+        return byShort.level() == gravest && byLong.level() != gravest ? byShort : byLong;
     }
 }

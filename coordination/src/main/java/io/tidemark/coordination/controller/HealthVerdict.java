@@ -66,9 +66,11 @@ final class HealthVerdict {
 
     /** Whether {@code candidate} should replace {@code controller}. Never true in both directions. */
     boolean shouldReplace(int controller, int candidate) {
-        return noControllerRounds.getOrDefault(controller, 0) > CONFIRMING_ROUNDS
-                && brokers.containsKey(candidate)
-                && !noControllerRounds.containsKey(candidate);
+        return noControllerRounds.getOrDefault(controller, 0) > CONFIRMING_ROUNDS && isFitToControl(candidate);
+    }
+
+    boolean isFitToControl(int brokerId) {
+        return brokers.containsKey(brokerId) && !noControllerRounds.containsKey(brokerId);
     }
 
     private Optional<Symptom> agreed(BrokerRegistration broker, Predicate<Symptom> counts) {

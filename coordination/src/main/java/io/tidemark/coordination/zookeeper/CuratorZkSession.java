@@ -1,5 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.io.IOException;
 import io.tidemark.coordination.zookeeper.ZkAnswers.Slot;
 import io.tidemark.coordination.zookeeper.ZkResult.Kind;
 import io.tidemark.runtime.Cancellable;
@@ -40,6 +42,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     private final ZkHandles handles;
     private final ZkAnswers answers = new ZkAnswers();
     private final List<Consumer<State>> listeners = new ArrayList<>();
+    private final AtomicLong responses = new AtomicLong();
     private @Nullable ZooKeeper current;
     private @Nullable Cancellable giveUp;
     private State state = State.SUSPENDED;
@@ -169,6 +172,33 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
                             reply(slot, ZkReplies.multi(code, asked, results, handle.getSessionId())),
                     null);
         });
+    }
+
+    @Override
+    public Runnable probeServer() {
+        if (state != State.CONNECTED || !settings.servers().contains(",")) {
+            return () -> {};
+        }
+        long before = responses.get();
+        exists("/", ZkWatch.NONE, found -> {});
+        return () -> {
+            ZooKeeper handle = current;
+            if (handle != null && !closed && state == State.CONNECTED && responses.get() == before) {
+                leaveServer(handle);
+            }
+        };
+    }
+
+    /** The client itself would wait for two thirds of the session timeout. */
+    private void leaveServer(ZooKeeper handle) {
+        LOG.warn("the member of ZooKeeper in use does not respond: moving the session to another");
+        try {
+            handle.getTestable().closeSocket();
+        } catch (IOException e) {
+            LOG.debug("cannot close the connection to ZooKeeper", e);
+        }
+        // The client notices the closed socket only when it has something to send.
+        exists("/", ZkWatch.NONE, found -> {});
     }
 
     @Override
@@ -328,6 +358,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     }
 
     private <T> void reply(Slot<T> slot, ZkResult<T> result) {
+        responses.incrementAndGet();
         loop.execute(() -> answers.complete(slot, result));
     }
 

@@ -55,6 +55,14 @@ public interface ZkSession {
         exists(ZkPaths.BROKERS, ZkWatch.NONE, found -> answer.accept(ZkResult.failed(ZkResult.Kind.FAILED)));
     }
 
+    /**
+     * Sends the server a small read. The returned task moves the session to another member of the ensemble, through
+     * {@link State#SUSPENDED}, unless any response has arrived by then. Call both on the session's loop. Not part of the API.
+     */
+    default Runnable probeServer() {
+        return () -> {};
+    }
+
     /** The session's id; 0 before the first connection. Changes after an expiry. */
     long sessionId();
 

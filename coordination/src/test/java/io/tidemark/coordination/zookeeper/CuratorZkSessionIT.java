@@ -97,6 +97,43 @@ final class CuratorZkSessionIT {
         assertThat(stat.value().ephemeralOwner()).isEqualTo(id);
     }
 
+    /** The session is so long that the client's own timeout cannot pass the test. */
+    @Test
+    void shouldLeaveOnlyAMemberThatDoesNotRespondAndKeepItsSession() throws Exception {
+        try (MutedMembers members = new MutedMembers(server.port())) {
+            // given
+            CuratorZkSession session =
+                    CuratorZkSession.open(ZkSettings.plain(members.connect(), Duration.ofSeconds(60)), loop);
+            sessions.add(session);
+            List<State> states = watchStates(session);
+            await().until(() -> states.contains(State.CONNECTED));
+            long id = session.sessionId();
+
+            // when the member responds
+            Runnable leave = CompletableFuture.supplyAsync(session::probeServer, loop).get();
+            created(session, "/e", "", CreateMode.EPHEMERAL);
+            loop.execute(leave);
+
+            // then
+            created(session, "/f", "", CreateMode.EPHEMERAL);
+            assertThat(states).containsOnlyOnce(State.CONNECTED).endsWith(State.CONNECTED);
+
+            // when it does not
+            states.clear();
+            members.muteThoseInUse();
+            leave = CompletableFuture.supplyAsync(session::probeServer, loop).get();
+            await().until(members::hasDropped);
+            loop.execute(leave);
+
+            // then
+            await().until(() -> states.equals(List.of(State.SUSPENDED, State.CONNECTED)));
+            ZkResult<ZkStat> stat = ask(a -> session.exists("/e", ZkWatch.NONE, a));
+            assertThat(stat.value().ephemeralOwner()).isEqualTo(id).isEqualTo(session.sessionId());
+            session.close();
+            assertThat(session.awaitClosed(Duration.ofSeconds(20))).isTrue();
+        }
+    }
+
     // S77, scenario 64. Fails if: ZkHandles.onEvent does not tell Curator of an expiry
     @Test
     void shouldComeBackWithANewSessionAfterAnOutageLongerThanTheSessionTimeout() throws Exception {

@@ -116,7 +116,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
         scheduler = new SystemScheduler("tidemark-scheduler", threads.background(), failures);
         logScheduler = new SystemScheduler("tidemark-log-scheduler", threads.background(), failures);
         loops = new SystemEventLoops(platform.clock(), failures, new LoopMetrics(registry));
-        watchedLoops = vitals.watch(loops, HealthWatchdog.vitalLoops(config));
+        watchedLoops = vitals.watch(loops, HealthWatchdog.vitalLoops(config), name -> HealthWatchdog.isUrgent(name, config));
         Files watched = vitals.watch(
                 withFaults(config.storage(), platform.disk()), config.storage().logDirectories());
         files = new MeteredFiles(new CheckedFileTimes(watched, clock), new LogMetrics(registry), platform.clock());
@@ -173,7 +173,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
 
     /** Puts the listeners' loops and the scheduler under the watchdog, once the listeners are open. */
     void watchRequestThreads() {
-        passes.loops().forEach(loop -> vitals.watch("kafka-io, clients-io or peers-io", loop));
+        passes.loops().forEach(loop -> vitals.watchUrgent("kafka-io, clients-io or peers-io", loop));
         vitals.watch("tidemark-scheduler", task -> scheduler.schedule(Duration.ZERO, task));
     }
 

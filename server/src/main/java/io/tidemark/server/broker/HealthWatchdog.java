@@ -18,6 +18,8 @@ import java.util.Optional;
 
 /** Runs the stall watchdog and the cluster's health monitor, and shows their findings in readiness and metrics. */
 public final class HealthWatchdog {
+    private static final String FLUSHERS = "log-flusher-";
+
     private final BrokerConfig config;
     private final BrokerEnvironment environment;
     private final BrokerReadiness readiness;
@@ -40,9 +42,16 @@ public final class HealthWatchdog {
         List<String> names = new ArrayList<>(
                 List.of(BrokerContext.ZOOKEEPER_LOOP, ControllerCommands.LOOP, DiskIo.COLD_LOOPS, DiskIo.SLOW_LOOPS));
         if (config.log().flush().mode() == FlushMode.SYNC) {
-            names.add("log-flusher-");
+            names.add(FLUSHERS);
         }
         return names;
+    }
+
+    /** Whether acknowledgements wait on that loop, so that the silence timeout applies to it. */
+    public static boolean isUrgent(String loop, BrokerConfig config) {
+        return loop.startsWith(FLUSHERS)
+                ? config.log().flush().mode() == FlushMode.SYNC
+                : loop.startsWith(DiskIo.SLOW_LOOPS) && loop.contains("-appends-");
     }
 
     /** Returns the task that stops it. Starts nothing if {@code broker.unresponsive.timeout.ms} is zero. */

@@ -17,6 +17,10 @@ final class Activity {
     /** One thread; written by that thread alone. */
     final class Worker {
         private final AtomicLong completed = new AtomicLong();
+
+        /** Equal to {@link #completed} while this thread appends to a segment. */
+        private final AtomicLong appendsAt = new AtomicLong(-1);
+
         private volatile @Nullable Disk waitsFor;
         private volatile boolean forOthers;
 
@@ -27,6 +31,11 @@ final class Activity {
 
         void begin(Disk disk) {
             waitsFor = disk;
+        }
+
+        void beginAppend(Disk disk) {
+            appendsAt.lazySet(completed.get());
+            begin(disk);
         }
 
         /** A file operation or a task is complete. */
@@ -64,6 +73,25 @@ final class Activity {
                 pending.retainAll(pendingBefore);
             }
             fsyncsBefore = fsyncsNow;
+            pendingBefore = pending;
+            return waiting;
+        }
+    }
+
+    /** The appends to segments, on whichever thread they run. They are waiting while one and the same is pending. */
+    final class Appends implements StallWatchdog.Part {
+        private Set<Operation> pendingBefore = Set.of();
+
+        @Override
+        public boolean isWaiting() {
+            Set<Operation> pending = workers.values().stream()
+                    .map(worker -> new Operation(worker, worker.appendsAt.get()))
+                    .filter(append -> append.number() == append.worker().completed.get())
+                    .collect(Collectors.toSet());
+            boolean waiting = !Collections.disjoint(pending, pendingBefore);
+            if (waiting) {
+                pending.retainAll(pendingBefore);
+            }
             pendingBefore = pending;
             return waiting;
         }

@@ -1,5 +1,6 @@
 package io.tidemark.server.health;
 
+import java.util.function.Predicate;
 import io.tidemark.coordination.broker.StallWatchdog;
 import io.tidemark.core.io.Files;
 import io.tidemark.runtime.Cancellable;
@@ -29,17 +30,26 @@ public final class Vitals {
             disks.put(directory, disk);
             watchdog.watch("log directory " + directory, disk);
         }
+        watchdog.watchUrgent("an append to a log", activity.new Appends());
         return new WatchedFiles(files, activity, disks);
     }
 
-    /** The same loops; those whose name begins with one of the prefixes are watched. They must stay open while the watchdog runs. */
-    public EventLoops watch(EventLoops loops, List<String> prefixes) {
+    /**
+     * The same loops; those whose name begins with one of the prefixes are watched. They must stay open while the watchdog runs.
+     *
+     * @param isUrgent whether acknowledgements wait on the watched loop of that name
+     */
+    public EventLoops watch(EventLoops loops, List<String> prefixes, Predicate<String> isUrgent) {
         return name -> {
             EventLoops.Loop loop = loops.open(name);
             if (prefixes.stream().noneMatch(name::startsWith)) {
                 return loop;
             }
-            watch(name, loop);
+            if (isUrgent.test(name)) {
+                watchUrgent(name, loop);
+            } else {
+                watch(name, loop);
+            }
             return new CountingLoop(loop);
         };
     }
@@ -47,6 +57,11 @@ public final class Vitals {
     /** Watches the thread that runs the executor's tasks. */
     public void watch(String name, Executor executor) {
         watchdog.watchThread(name, executor, activity::completed);
+    }
+
+    /** Watches a thread that acknowledgements wait on, by the short limit too. */
+    public void watchUrgent(String name, Executor executor) {
+        watchdog.watchUrgentThread(name, executor, activity::completed);
     }
 
     /** The same pool, for work that a watched thread hands over and waits for. */

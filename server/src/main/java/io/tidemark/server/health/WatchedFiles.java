@@ -42,13 +42,14 @@ final class WatchedFiles extends ForwardingFiles {
     @Override
     public FileHandle openForRead(Path file) throws IOException {
         Activity.Disk disk = diskOf(file);
-        return new WatchedHandle(call(disk, () -> delegate.openForRead(file)), disk);
+        return new WatchedHandle(call(disk, () -> delegate.openForRead(file)), disk, false);
     }
 
     @Override
     public FileHandle openForAppend(Path file) throws IOException {
         Activity.Disk disk = diskOf(file);
-        return new WatchedHandle(call(disk, () -> delegate.openForAppend(file)), disk);
+        boolean isSegment = file.toString().endsWith(".log");
+        return new WatchedHandle(call(disk, () -> delegate.openForAppend(file)), disk, isSegment);
     }
 
     @Override
@@ -134,15 +135,27 @@ final class WatchedFiles extends ForwardingFiles {
     private final class WatchedHandle implements FileHandle {
         private final FileHandle handle;
         private final Activity.Disk disk;
+        private final boolean isSegment;
 
-        WatchedHandle(FileHandle handle, Activity.Disk disk) {
+        WatchedHandle(FileHandle handle, Activity.Disk disk, boolean isSegment) {
             this.handle = handle;
             this.disk = disk;
+            this.isSegment = isSegment;
         }
 
         @Override
         public void append(ByteBuffer... buffers) throws IOException {
-            run(disk, () -> handle.append(buffers));
+            Activity.Worker worker = activity.worker();
+            if (isSegment) {
+                worker.beginAppend(disk);
+            } else {
+                worker.begin(disk);
+            }
+            try {
+                handle.append(buffers);
+            } finally {
+                worker.end();
+            }
         }
 
         @Override

@@ -93,6 +93,11 @@ public final class MeteredZkSession implements ZkSession {
     }
 
     @Override
+    public Runnable probeServer() {
+        return session.probeServer();
+    }
+
+    @Override
     public long sessionId() {
         return session.sessionId();
     }

@@ -30,6 +30,7 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
 
     private final PeerConnections connections;
     private final Map<Target, Connection> open = new LinkedHashMap<>();
+    private final Map<Target, Connection> steady = new LinkedHashMap<>();
     private boolean closed;
 
     private record Target(int brokerId, Port port) {}
@@ -57,12 +58,15 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         }
         Connection connection;
         try {
-            connection = connection(new Target(broker.id(), port), port == Port.PEER ? broker.peer() : broker.client());
+            connection = connection(open, new Target(broker.id(), port), port == Port.PEER ? broker.peer() : broker.client());
         } catch (IllegalArgumentException e) {
             // An address that gRPC rejects does not respond.
             return;
         }
         ManagedChannel channel = connection.channel;
+        if (++connection.pings % PINGS_PER_CONNECTION == 0) {
+            channel.enterIdle();
+        }
         Consumer<Boolean> onResponse = responsive -> {
             connection.hasResponded = true;
             if (responsive) {
@@ -79,6 +83,21 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
                 respondIfFull(peer.channel, timeout, response);
             }
         });
+    }
+
+    @Override
+    public synchronized void pingSteadily(BrokerRegistration broker, Duration timeout, Runnable response) {
+        if (closed) {
+            return;
+        }
+        Connection connection;
+        try {
+            connection = connection(steady, new Target(broker.id(), Port.PEER), broker.peer());
+        } catch (IllegalArgumentException e) {
+            // An address that gRPC rejects does not respond.
+            return;
+        }
+        check(connection.channel, "", timeout, alive -> response.run(), () -> {});
     }
 
     /**
@@ -98,19 +117,17 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
     public synchronized void close() {
         closed = true;
         open.values().forEach(connection -> connection.channel.shutdownNow());
+        steady.values().forEach(connection -> connection.channel.shutdownNow());
     }
 
-    private Connection connection(Target target, Endpoint address) {
-        Connection connection = open.get(target);
+    private Connection connection(Map<Target, Connection> pool, Target target, Endpoint address) {
+        Connection connection = pool.get(target);
         if (connection == null || !connection.address.equals(address)) {
             if (connection != null) {
                 connection.channel.shutdownNow();
             }
             connection = new Connection(address, connections.fresh(target.brokerId(), address));
-            open.put(target, connection);
-        }
-        if (++connection.pings % PINGS_PER_CONNECTION == 0) {
-            connection.channel.enterIdle();
+            pool.put(target, connection);
         }
         // gRPC's own backoff would hide a broker that is back for up to two minutes.
         connection.channel.resetConnectBackoff();

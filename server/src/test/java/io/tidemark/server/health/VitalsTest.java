@@ -1,5 +1,11 @@
 package io.tidemark.server.health;
 
+import io.tidemark.core.io.FileHandle;
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.io.Files;
@@ -109,7 +115,7 @@ final class VitalsTest {
     @Test
     void shouldNotBlameALoopThatWorksThroughABacklog() {
         ManualEventLoops loops = new ManualEventLoops(scheduler);
-        EventLoops.Loop loop = vitals.watch(loops, List.of("agreement")).open("agreement");
+        EventLoops.Loop loop = vitals.watch(loops, List.of("agreement"), name -> false).open("agreement");
         loops.advance(Duration.ofSeconds(1));
         IntStream.range(0, 30).forEach(task -> loop.execute(() -> {}));
 
@@ -121,6 +127,38 @@ final class VitalsTest {
 
         scheduler.advance(TIMEOUT.plusSeconds(1));
         assertThat(stalls).containsExactly("no progress in thread agreement");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"append, 0.log, true", "append, 0.log.9.cleaned, false", "append, checkpoint, false", "force, 0.log, false"})
+    void shouldApplyTheShortLimitOnlyToAppendsToSegments(String operation, String file, boolean urgent) throws IOException {
+        List<Boolean> found = new ArrayList<>();
+        Runnable check = () -> found.add(vitals.watchdog().checkUrgent(2).isPresent());
+        Files disk = new SimDisk();
+        disk.createDirectory(DATA);
+        FaultPlan plan = FaultPlan.parse(operation + ":*:slow=1");
+        Files slow = new FaultFiles(disk, plan, delay -> IntStream.range(0, 3).forEach(round -> check.run()));
+
+        try (FileHandle handle = vitals.watch(slow, List.of(DATA)).openForAppend(DATA.resolve(file))) {
+            for (int batch = 0; batch < 2; batch++) {
+                handle.append(ByteBuffer.allocate(1));
+                handle.force();
+            }
+        }
+        check.run();
+
+        assertThat(found).containsExactly(false, false, urgent, false, false, urgent, false);
+    }
+
+    @Test
+    void shouldApplyTheShortLimitOnlyToUrgentThreads() {
+        vitals.watch("commands", firstOnly());
+        vitals.watchUrgent("requests", firstOnly());
+
+        assertThat(vitals.watchdog().checkUrgent(1)).isEmpty();
+        assertThat(vitals.watchdog().checkUrgent(1)).contains("no progress in thread requests");
+        scheduler.advance(TIMEOUT.plusSeconds(1));
+        assertThat(stalls).containsExactly("no progress in thread commands, thread requests");
     }
 
     /** A thread that runs the first heartbeat, and is busy from then on. */

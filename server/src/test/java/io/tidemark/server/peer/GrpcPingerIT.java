@@ -108,6 +108,21 @@ final class GrpcPingerIT {
         client.close();
     }
 
+    @Test
+    void shouldPingSteadilyUntilThePeerListenerStops() {
+        AtomicBoolean before = new AtomicBoolean();
+        pinger.pingSteadily(registration, PATIENCE, () -> before.set(true));
+        await().atMost(PATIENCE).untilTrue(before);
+
+        broker.stopPeers(Duration.ZERO);
+
+        AtomicBoolean after = new AtomicBoolean();
+        await().during(QUIET).atMost(PATIENCE).until(() -> {
+            pinger.pingSteadily(registration, PATIENCE, () -> after.set(true));
+            return !after.getAndSet(false);
+        });
+    }
+
     private Socket fill() throws IOException {
         Socket client = new Socket("127.0.0.1", broker.clientPort());
         await().atMost(PATIENCE).until(() -> !health.isHolding(Health.Condition.ACCEPTING));

@@ -1,0 +1,165 @@
+package io.tidemark.coordination.controller;
+
+import io.tidemark.coordination.cluster.Impairment;
+import io.tidemark.coordination.internal.BrokerVerdicts;
+import io.tidemark.model.AutopilotStatus.Mode;
+import io.tidemark.model.AutopilotStatus.Verdict;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.internal.AutopilotSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The short limit of a {@link HealthMonitor}: runs the fast rounds of pings and stall checks. {@link SilenceHistory} and
+ * {@link SilenceVerdict} decide. Runs on the controller's loop.
+ */
+final class SilentBrokers {
+    private static final Logger LOG = LoggerFactory.getLogger(SilentBrokers.class);
+
+    private final ControllerPorts ports;
+    private final HealthMonitor.Setup setup;
+    private final BrokerVerdicts verdicts;
+    private final Runnable afterEvaluation;
+    private final SilenceVerdict verdict = new SilenceVerdict();
+    private SilenceHistory history = new SilenceHistory();
+    private SilenceReports reports = SilenceReports.NONE;
+    private Optional<String> stall = Optional.empty();
+    private Runnable leaveSilentServer = () -> {};
+    private boolean current;
+    private boolean running;
+    private boolean stopped;
+
+    /** @param afterEvaluation runs whenever {@link #findings} or {@link #impairments} may have changed */
+    SilentBrokers(
+            ControllerPorts ports, HealthMonitor.Setup setup, BrokerVerdicts verdicts, Runnable afterEvaluation) {
+        this.ports = ports;
+        this.setup = setup;
+        this.verdicts = verdicts;
+        this.afterEvaluation = afterEvaluation;
+    }
+
+    /** Starts the rounds if the settings ask for them. They end by themselves. */
+    void startIfEnabled() {
+        if (!running && isEnabled(verdicts.settings())) {
+            running = true;
+            runRound();
+        }
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** @param upToDate false from the loss of a connection to ZooKeeper until the reports have been read again */
+    void reportsAre(SilenceReports latest, boolean upToDate) {
+        boolean changed = upToDate != current || !latest.hasSameReporters(reports);
+        reports = latest;
+        current = upToDate;
+        evaluate();
+        if (running && changed) {
+            // The next regular round may come almost a round after the confirmation has ended.
+            Duration round = SilenceVerdict.round(verdicts.settings());
+            ports.loop().schedule(round, this::evaluate);
+            ports.loop().schedule(round.multipliedBy(SilenceVerdict.STALL_CONFIRMING_ROUNDS), this::evaluate);
+        }
+    }
+
+    /** Counts a response from the broker's peer address, on any connection. */
+    void onResponse(BrokerRegistration broker) {
+        if (history.onResponse(broker) && !stopped) {
+            afterEvaluation.run();
+        }
+    }
+
+    /** For this broker's {@link io.tidemark.coordination.zookeeper.HealthReport#silent}. */
+    SortedMap<Integer, Long> findings() {
+        SortedMap<Integer, Long> silent = history.silent();
+        BrokerRegistration self = reports.brokers().get(ports.brokerId());
+        if (self != null && stall.isPresent()) {
+            silent.put(self.id(), self.processNonce());
+        }
+        return silent;
+    }
+
+    /** By broker id. */
+    SortedMap<Integer, Impairment> impairments() {
+        SortedMap<Integer, Impairment> impaired = verdict.impairments();
+        impaired.keySet().retainAll(reports.brokers().keySet());
+        return impaired;
+    }
+
+    boolean isDemoted(int brokerId) {
+        return verdict.isDemoted(brokerId);
+    }
+
+    /** Whether this broker should take over from that controller. */
+    boolean shouldReplace(int controller) {
+        return current && verdict.isDemoted(controller) && !reports.isFailing(ports.brokerId());
+    }
+
+    private boolean isEnabled(AutopilotSettings settings) {
+        return settings.mode() != Mode.OFF
+                && !settings.silence().isZero()
+                && settings.silence().compareTo(setup.timeout()) < 0;
+    }
+
+    private void runRound() {
+        if (stopped) {
+            return;
+        }
+        AutopilotSettings settings = verdicts.settings();
+        if (isEnabled(settings)) {
+            ports.loop().schedule(SilenceVerdict.round(settings), this::runRound);
+            checkSelf();
+            checkPeers(settings);
+            evaluate();
+        } else {
+            running = false;
+            history = new SilenceHistory();
+            stall = Optional.empty();
+            verdict.clear();
+            announce();
+        }
+    }
+
+    private void checkSelf() {
+        Optional<String> found = setup.watchdog().checkUrgent(SilenceVerdict.STALL_REPORTED_ROUNDS);
+        if (found.isPresent() && stall.isEmpty()) {
+            LOG.info("acknowledgements of broker {} are held up: {}", ports.brokerId(), found.get());
+        }
+        stall = found;
+    }
+
+    private void checkPeers(AutopilotSettings settings) {
+        List<BrokerRegistration> watched = Witnesses.watchedBy(ports.brokerId(), reports.brokers());
+        SilenceHistory.Round round = history.endRound(watched);
+        // The silent machine may also run the member of ZooKeeper that this broker uses.
+        if (round.reported() && settings.mode().demotes()) {
+            leaveSilentServer.run();
+        }
+        if (round.overdue()) {
+            leaveSilentServer = ports.session().probeServer();
+        }
+        Duration timeout = settings.silence().multipliedBy(2);
+        for (BrokerRegistration broker : watched) {
+            setup.pinger().pingSteadily(broker, timeout, () -> ports.loop().execute(() -> onResponse(broker)));
+        }
+    }
+
+    private void evaluate() {
+        AutopilotSettings settings = verdicts.settings();
+        if (running && !stopped && isEnabled(settings)) {
+            verdict.evaluate(reports, current, settings, ports.clock().monotonicNs());
+            announce();
+        }
+    }
+
+    private void announce() {
+        afterEvaluation.run();
+        verdicts.report(Verdict.Kind.SILENT, verdict.verdicts());
+    }
+}
