@@ -27,20 +27,12 @@ public final class SeedPool {
      *
      * @param threads that run seeds
      * @param violations after so many no further result is told
-     * @param atMost time after which no further result is told, by the wall clock
      */
-    public record Limits(int threads, int violations, Duration atMost) {
-        private static final Duration EVER = Duration.ofDays(365);
-
+    public record Limits(int threads, int violations) {
         public Limits {
             if (threads < 1 || violations < 1) {
                 throw new IllegalArgumentException(threads + " threads, " + violations + " violations");
             }
-        }
-
-        /** No matter how long it takes. */
-        public Limits(int threads, int violations) {
-            this(threads, violations, EVER);
         }
     }
 
@@ -108,7 +100,7 @@ public final class SeedPool {
         }
 
         private boolean isOver() {
-            return violations.size() >= limits.violations() || elapsed().compareTo(limits.atMost()) >= 0;
+            return violations.size() >= limits.violations();
         }
 
         private Duration elapsed() {

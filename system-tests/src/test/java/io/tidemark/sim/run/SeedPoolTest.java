@@ -20,8 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many seeds on several threads, told in order. */
 final class SeedPoolTest {
-    private static final Duration EVER = Duration.ofDays(1);
-
     private final ManualClock clock = new ManualClock();
     private final List<Long> told = new ArrayList<>();
 
@@ -30,7 +28,7 @@ final class SeedPoolTest {
     @ValueSource(ints = {1, 2, 5})
     void shouldTellResultsInTheOrderOfTheSeeds(int threads) {
         // when
-        RunReport report = pool(threads, 1, EVER).run(new Seeds(-3, 700), SeedPoolTest::clean, this::tell);
+        RunReport report = pool(threads, 1).run(new Seeds(-3, 700), SeedPoolTest::clean, this::tell);
 
         // then
         assertThat(told)
@@ -49,7 +47,7 @@ final class SeedPoolTest {
         CountDownLatch others = new CountDownLatch(10);
 
         // when
-        RunReport report = pool(2, 1, EVER)
+        RunReport report = pool(2, 1)
                 .run(
                         new Seeds(1, 11),
                         seed -> {
@@ -73,7 +71,7 @@ final class SeedPoolTest {
     void shouldStopAtTheSameSeedWithAnyNumberOfThreads(int threads) {
         // when
         RunReport report =
-                pool(threads, 2, EVER).run(new Seeds(1, 1_000), SeedPoolTest::everyTenthViolates, this::tell);
+                pool(threads, 2).run(new Seeds(1, 1_000), SeedPoolTest::everyTenthViolates, this::tell);
 
         // then
         assertThat(report.violations()).extracting(SeedResult::seed).containsExactly(10L, 20L);
@@ -81,11 +79,10 @@ final class SeedPoolTest {
         assertThat(report.runs()).isEqualTo(20);
     }
 
-    // Fails if: SeedPool.Pass.isOver() does not look at the clock
     @Test
-    void shouldStopWhenItsTimeIsOver() {
+    void shouldReportTheTimeThatItTook() {
         // when
-        RunReport report = pool(1, 1, Duration.ofSeconds(5)).run(new Seeds(1, 1_000), SeedPoolTest::clean, result -> {
+        RunReport report = pool(1, 1).run(new Seeds(1, 5), SeedPoolTest::clean, result -> {
             tell(result);
             clock.advance(Duration.ofSeconds(1));
         });
@@ -99,7 +96,7 @@ final class SeedPoolTest {
     // Fails if: SeedPool.Pass.taken() swallows what a run threw
     @Test
     void shouldThrowWhatIsNoResult() {
-        assertThatThrownBy(() -> pool(2, 1, EVER)
+        assertThatThrownBy(() -> pool(2, 1)
                         .run(
                                 new Seeds(1, 10),
                                 seed -> {
@@ -155,8 +152,8 @@ final class SeedPoolTest {
         assertThat(Seeds.from(7, 3)).isEqualTo(new Seeds(7, 9));
     }
 
-    private SeedPool pool(int threads, int violations, Duration atMost) {
-        return new SeedPool(clock, new SeedPool.Limits(threads, violations, atMost));
+    private SeedPool pool(int threads, int violations) {
+        return new SeedPool(clock, new SeedPool.Limits(threads, violations));
     }
 
     private void tell(SeedResult result) {
