@@ -1,5 +1,6 @@
 package io.tidemark.sim.tier;
 
+import io.tidemark.sim.ClusterLevers;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ElectionType;
@@ -149,6 +150,11 @@ final class WithoutStore {
                 .offset();
         Runnable end = store.fail(SimStore.Outage.DOWN, withoutStore);
         cluster.wipe(id);
+        if (withoutStore.isEmpty()) {
+            // A new process that becomes the controller elects all leaders anew, and none of them could then open its tier.
+            ClusterLevers levers = new ClusterLevers(cluster);
+            steps.await("no other broker is the controller", () -> levers.controller().orElse(id) != id);
+        }
         cluster.start(id);
         steps.await(
                 "broker " + id + " does not reach offset " + endOffset + " of " + partition + " without the store",
