@@ -1,5 +1,8 @@
 package io.tidemark.client.admin;
 
+import io.tidemark.runtime.Cancellable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClusterClient;
@@ -18,6 +21,11 @@ import java.util.function.Consumer;
 
 /** Takes an admin client's requests to the right broker, and retries them until its timeout. Thread-safe. */
 final class AdminCalls {
+    private static final Wire.MetadataCall NO_TOPICS = new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED);
+
+    /** The names of the methods that change nothing. */
+    private static final Pattern READS = Pattern.compile("/(Describe|List|Check|Validate)");
+
     private final ClusterClient cluster;
     private final KnownBrokers brokers;
     private final PendingFutures futures;
@@ -73,9 +81,18 @@ final class AdminCalls {
             answer.accept(Reply.failed(ErrorCode.LEADER_NOT_AVAILABLE, "no leader of " + partition + " is known"));
             return;
         }
+        BrokerConnection connection = cluster.at(leader.client());
         call.accept(
-                new Leader(cluster.at(leader.client()), state.leaderEpoch(), metadata.topicId(partition.topic())),
-                answer);
+                new Leader(connection, state.leaderEpoch(), metadata.topicId(partition.topic())),
+                new LeaderCall<>(cluster, connection, () -> hasNewLeader(partition, state), answer).start());
+    }
+
+    private CompletableFuture<Boolean> hasNewLeader(TopicPartition partition, Metadata.Partition before) {
+        return metadata(new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED))
+                .thenApply(told -> {
+                    Metadata.Partition now = told.partition(partition);
+                    return now != null && now.leaderEpoch() > before.leaderEpoch();
+                });
     }
 
     /**
@@ -116,7 +133,7 @@ final class AdminCalls {
 
     /** Sends an idempotent request. */
     <T> CompletableFuture<T> ask(AdminRequest<?, ?, T> request) {
-        return send(Kind.QUESTION, request);
+        return send(READS.matcher(request.method().getFullMethodName()).find() ? Kind.READ : Kind.QUESTION, request);
     }
 
     /** Sends a request that is not retried if it may have been applied. */
@@ -140,7 +157,7 @@ final class AdminCalls {
 
     CompletableFuture<Metadata> metadata(Wire.MetadataCall call) {
         return attempt(
-                Kind.QUESTION,
+                Kind.READ,
                 (broker, answer) ->
                         broker.metadata(call, reply -> cluster.loop().execute(() -> answer.accept(onMetadata(reply)))));
     }
@@ -168,17 +185,26 @@ final class AdminCalls {
     private enum Kind {
         /** Idempotent, so retriable errors are retried even if the outcome is unknown. */
         QUESTION,
+        /**
+         * As QUESTION, and sent to a second broker if the first falls silent. A change is not, even an idempotent one: the first
+         * broker may wake up and apply it after the caller's next change.
+         */
+        READ,
         /** Not idempotent, so retried only if it was certainly not applied. */
         CHANGE,
         /** As CHANGE, but a leader's error, unlike the controller's, is not final: its metadata may be stale. */
         CHANGE_AT_LEADER;
+
+        boolean isIdempotent() {
+            return this == QUESTION || this == READ;
+        }
 
         boolean mayRepeatAfter(Reply.Failure<?> failure) {
             ErrorCode error = failure.error();
             if (failure.isVerdict() && this != CHANGE_AT_LEADER) {
                 return error == ErrorCode.NOT_CONTROLLER || error == ErrorCode.THROTTLED;
             }
-            boolean harmless = this == QUESTION && error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR;
+            boolean harmless = isIdempotent() && error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR;
             return harmless || error.outcome() == ErrorCode.Outcome.FAILED_RETRY;
         }
     }
@@ -195,7 +221,7 @@ final class AdminCalls {
             long deadlineNs) {}
 
     private <T> void attempt(Attempt<T> each, int number) {
-        if (futures.isClosed()) {
+        if (futures.isClosed() || (number > 1 && each.future().isDone())) {
             return;
         }
         Consumer<Reply<T>> answer = reply -> cluster.loop().execute(() -> onReply(each, number, reply));
@@ -208,18 +234,57 @@ final class AdminCalls {
             each.call().accept(cluster.at(addresses.get(0)), answer);
             return;
         }
-        BrokerSearch search = new BrokerSearch(cluster, found -> {
+        findResponsive(addresses, found -> {
             if (found instanceof Reply.Value<BrokerConnection> broker) {
-                each.call().accept(broker.value(), answer);
+                each.call()
+                        .accept(broker.value(), each.kind() == Kind.READ ? watched(each, number, broker.value()) : answer);
             } else if (found instanceof Reply.Failure<?> failure) {
                 // Only the search's request may have arrived, so a change can be tried again.
                 boolean isUnsent =
-                        each.kind() != Kind.QUESTION && failure.error().outcome() == ErrorCode.Outcome.UNKNOWN;
+                        !each.kind().isIdempotent() && failure.error().outcome() == ErrorCode.Outcome.UNKNOWN;
                 answer.accept(
                         Reply.failed(isUnsent ? ErrorCode.BROKER_NOT_AVAILABLE : failure.error(), failure.message()));
             }
         });
-        search.ask(addresses);
+    }
+
+    /**
+     * Finds a broker with empty metadata requests. A frozen or powered-off one would use up a call's whole timeout, and a change cannot be
+     * sent to a second broker while the first may still apply it.
+     */
+    private void findResponsive(List<Endpoint> addresses, Consumer<Reply<BrokerConnection>> found) {
+        cluster.askAny(
+                addresses,
+                (address, callback) -> {
+                    BrokerConnection broker = cluster.at(address);
+                    broker.metadata(
+                            NO_TOPICS,
+                            reply -> callback.accept(
+                                    reply instanceof Reply.Failure<?> failure
+                                            ? Reply.failed(failure.error(), failure.message())
+                                            : Reply.of(broker)));
+                },
+                found);
+    }
+
+    /**
+     * Returns the callback for a read. If its broker falls silent, the next attempt begins at once, but the response still counts: the read
+     * itself may be what keeps a broker busy. For the same reason this happens only once.
+     */
+    private <T> Consumer<Reply<T>> watched(Attempt<T> each, int number, BrokerConnection broker) {
+        AtomicBoolean isRepeated = new AtomicBoolean();
+        Cancellable watch = cluster.whileOverdue(broker, Duration.ZERO, () -> {
+            if (cluster.isSilent(broker) && !isRepeated.getAndSet(true)) {
+                attempt(new Attempt<>(Kind.QUESTION, each.call(), each.future(), each.deadlineNs()), number + 1);
+            }
+        });
+        return reply -> cluster.loop().execute(() -> {
+            watch.cancel();
+            boolean isExpired = each.deadlineNs() - cluster.clock().monotonicNs() <= 0;
+            if (!isRepeated.get() || isExpired || reply instanceof Reply.Value<?>) {
+                onReply(each, number, reply);
+            }
+        });
     }
 
     private <T> void onReply(Attempt<T> each, int number, Reply<T> reply) {

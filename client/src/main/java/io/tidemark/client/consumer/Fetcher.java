@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A partition with a {@linkplain PreferredReplicas preferred replica} is fetched there, as if that broker led it. Whatever fails there is
  * asked of the leader again, so only a leader's error moves a position or reaches the application.
+ *
+ * <p>While a fetch is overdue, metadata is refreshed. The fetch loses each partition that has another leader by then, or whose preferred
+ * replica is silent or out of sync, and is cancelled when it has none left.
  */
 final class Fetcher {
     /** No timeout. */
@@ -69,7 +72,6 @@ final class Fetcher {
     private boolean taking;
 
     private boolean closed;
-    private long lastId;
 
     /**
      * @param maxWait how long a broker may wait for data
@@ -127,7 +129,28 @@ final class Fetcher {
 
     private record Lane(BrokerConnection connection, FetchLane fetches) {}
 
-    private record Open(long id, Cancellable timeout, int maxBytes) {}
+    /** A fetch in flight. */
+    private static final class Open {
+        private final BrokerConnection connection;
+        /** The partitions whose results are still wanted. */
+        private final SortedMap<TopicPartition, FetchBuffer.Position> positions;
+
+        private final int maxBytes;
+        private Cancellable timeout = () -> {};
+        private Cancellable watch = () -> {};
+        private boolean isOverdue;
+
+        Open(BrokerConnection connection, SortedMap<TopicPartition, FetchBuffer.Position> positions, int maxBytes) {
+            this.connection = connection;
+            this.positions = positions;
+            this.maxBytes = maxBytes;
+        }
+
+        void stopTimers() {
+            timeout.cancel();
+            watch.cancel();
+        }
+    }
 
     Fetcher(Settings settings, ClusterClient cluster, Sink sink) {
         this.settings = settings;
@@ -137,7 +160,7 @@ final class Fetcher {
     }
 
     void start() {
-        refreshes = cluster.onRefresh(this::pump);
+        refreshes = cluster.onRefresh(this::onRefresh);
     }
 
     /** Cancels the fetches in flight. Idempotent. */
@@ -146,7 +169,7 @@ final class Fetcher {
         refreshes.cancel();
         nextTurn.cancel();
         offsets.close();
-        open.values().forEach(each -> each.timeout().cancel());
+        open.values().forEach(Open::stopTimers);
         open.clear();
         List<Lane> all = new ArrayList<>(lanes.values());
         lanes.clear();
@@ -196,7 +219,7 @@ final class Fetcher {
         if (closed) {
             return;
         }
-        long underWayBytes = open.values().stream().mapToLong(Open::maxBytes).sum();
+        long underWayBytes = open.values().stream().mapToLong(each -> each.maxBytes).sum();
         Limits limits = sink.limits(byLeader.size(), underWayBytes);
         byLeader.values().removeIf(turn -> turn.bufferedBytes > limits.partitionMaxBytes());
         if (limits.answerMaxBytes() > 0) {
@@ -242,34 +265,85 @@ final class Fetcher {
         int waitMs = suspects.containsKey(leader)
                 ? 0
                 : (int) Duration.ofNanos(turn.waitNs).toMillis();
-        long id = ++lastId;
-        Cancellable timeout = cluster.loop()
-                .schedule(
-                        settings.maxWait()
-                                .plus(settings.request())
-                                .plusNanos(Math.max(0, throttledUntilNs.getOrDefault(leader, nowNs) - nowNs)),
-                        () -> onTimeout(leader, id, positions));
-        open.put(leader, new Open(id, timeout, limits.answerMaxBytes()));
+        Open sent = new Open(connection, positions, limits.answerMaxBytes());
+        Duration throttle = Duration.ofNanos(Math.max(0, throttledUntilNs.getOrDefault(leader, nowNs) - nowNs));
+        sent.timeout = cluster.loop()
+                .schedule(settings.maxWait().plus(settings.request()).plus(throttle), () -> onTimeout(leader, sent));
+        sent.watch = cluster.whileOverdue(connection, throttle.plusMillis(waitMs), () -> {
+            sent.isOverdue = true;
+            cluster.refreshWithout(connection);
+        });
+        open.put(leader, sent);
         lane(leader, connection)
                 .fetch(
                         new Wire.FetchCall(
                                 waitMs, 1, limits.answerMaxBytes(), parts, settings.isolation(), settings.rack()),
-                        reply -> cluster.loop().execute(() -> onReply(leader, id, positions, reply)));
+                        reply -> cluster.loop().execute(() -> onReply(leader, sent, reply)));
+    }
+
+    private void onRefresh() {
+        for (int broker : List.copyOf(open.keySet())) {
+            Open fetch = open.get(broker);
+            if (fetch != null && fetch.isOverdue) {
+                reroute(broker, fetch);
+            }
+        }
+        pump();
+    }
+
+    /** Takes from an overdue fetch the partitions that are to be read elsewhere. */
+    private void reroute(int broker, Open fetch) {
+        boolean isSilent = cluster.isSilent(fetch.connection);
+        for (TopicPartition partition : List.copyOf(fetch.positions.keySet())) {
+            Metadata.Partition target = cluster.metadata().partition(partition);
+            if (target == null || target.isOffline()) {
+                continue;
+            }
+            if (isSilent || !target.isr().contains(broker)) {
+                returnsToLeader(partition, broker, ErrorCode.REQUEST_TIMED_OUT);
+            }
+            int source = followers.source(partition, target, cluster.metadata());
+            if (source != broker) {
+                fetch.positions.remove(partition);
+                endLongPollWithout(partition, source);
+            }
+        }
+        if (fetch.positions.isEmpty()) {
+            abandon(broker, fetch);
+        }
+    }
+
+    /** The partition would wait for the long poll of that broker's others. On a thin link, a response is too dear to drop. */
+    private void endLongPollWithout(TopicPartition partition, int broker) {
+        Open fetch = open.get(broker);
+        if (fetch != null
+                && !fetch.isOverdue
+                && !fetch.positions.containsKey(partition)
+                && fetch.connection.idleNs() > settings.request().toNanos()) {
+            abandon(broker, fetch);
+        }
+    }
+
+    private void abandon(int broker, Open fetch) {
+        open.remove(broker);
+        fetch.stopTimers();
+        Lane lane = lanes.remove(broker);
+        if (lane != null) {
+            lane.fetches().close();
+        }
     }
 
     /** A response that is still arriving is waited for: the one to a new fetch would be as large, and queue behind it. */
-    private void onTimeout(int leader, long id, SortedMap<TopicPartition, FetchBuffer.Position> positions) {
-        Open current = open.get(leader);
+    private void onTimeout(int leader, Open fetch) {
         Lane lane = lanes.get(leader);
-        if (current == null || current.id() != id || lane == null) {
+        if (!fetch.equals(open.get(leader)) || lane == null) {
             return;
         }
         Duration left = settings.request().minusNanos(lane.fetches().idleNs());
         if (left.compareTo(Duration.ZERO) > 0) {
-            Cancellable later = cluster.loop().schedule(left, () -> onTimeout(leader, id, positions));
-            open.put(leader, new Open(id, later, current.maxBytes()));
+            fetch.timeout = cluster.loop().schedule(left, () -> onTimeout(leader, fetch));
         } else {
-            onReply(leader, id, positions, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response"));
+            onReply(leader, fetch, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response"));
         }
     }
 
@@ -307,22 +381,17 @@ final class Fetcher {
         return opened;
     }
 
-    private void onReply(
-            int leader,
-            long id,
-            SortedMap<TopicPartition, FetchBuffer.Position> positions,
-            Reply<List<Wire.FetchResult>> reply) {
+    private void onReply(int leader, Open fetch, Reply<List<Wire.FetchResult>> reply) {
         List<Wire.FetchResult> results = reply.orNull();
         if (results != null && !results.isEmpty() && results.get(0).throttleMs() > 0) {
             Duration throttle = Duration.ofMillis(results.get(0).throttleMs());
             throttledUntilNs.put(leader, cluster.clock().monotonicNs() + throttle.toNanos());
         }
-        Open current = open.get(leader);
-        if (closed || current == null || current.id() != id) {
+        if (closed || !open.remove(leader, fetch)) {
             return;
         }
-        open.remove(leader);
-        current.timeout().cancel();
+        fetch.stopTimers();
+        SortedMap<TopicPartition, FetchBuffer.Position> positions = fetch.positions;
         Set<TopicPartition> troubled;
         taking = true;
         try {

@@ -54,6 +54,32 @@ final class OffsetFinder implements AutoCloseable {
         private int inFlight;
     }
 
+    /** A request in flight. It ends with its response, or when it is overdue at a former leader. */
+    private static final class Request implements Cancellable {
+        private final Consumer<Reply<List<Wire.OffsetResult>>> then;
+        private Cancellable call = () -> {};
+        private Cancellable watch = () -> {};
+        private boolean isOver;
+
+        Request(Consumer<Reply<List<Wire.OffsetResult>>> then) {
+            this.then = then;
+        }
+
+        void finish(Reply<List<Wire.OffsetResult>> reply) {
+            if (!isOver) {
+                isOver = true;
+                watch.cancel();
+                then.accept(reply);
+            }
+        }
+
+        @Override
+        public void cancel() {
+            watch.cancel();
+            call.cancel();
+        }
+    }
+
     private static final class Question {
         private final TopicPartition partition;
         private final String topicId;
@@ -202,10 +228,23 @@ final class OffsetFinder implements AutoCloseable {
                         cluster.metadata().topicId(question.partition.topic()),
                         question.isolation))
                 .toList();
-        Cancellable underWay =
-                connection.listOffsets(queries, reply -> cluster.loop().execute(() -> then.accept(reply)));
-        questions.forEach(question -> question.underWay = underWay);
+        Request request = new Request(then);
+        request.watch = cluster.whileOverdue(connection, Duration.ZERO, () -> {
+            if (questions.stream().anyMatch(question -> hasOtherLeader(question.partition, leader))) {
+                request.finish(Reply.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the partition's leader has changed"));
+                request.cancel();
+            } else {
+                cluster.refreshWithout(connection);
+            }
+        });
+        request.call = connection.listOffsets(queries, reply -> cluster.loop().execute(() -> request.finish(reply)));
+        questions.forEach(question -> question.underWay = request);
         return true;
+    }
+
+    private boolean hasOtherLeader(TopicPartition partition, int asked) {
+        Metadata.Partition known = cluster.metadata().partition(partition);
+        return known != null && !known.isOffline() && known.leader() != asked;
     }
 
     private void withoutLeader(Question question) {

@@ -1,5 +1,6 @@
 package io.tidemark.client.group;
 
+import java.util.Collections;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClusterClient;
@@ -9,8 +10,8 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,15 +34,13 @@ public final class GroupCalls {
 
     private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MOVE_CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration MOVE_CHECK_INTERVAL_IN_SILENCE = Duration.ofMillis(200);
     private static final int MAX_CACHED_GROUPS = 10_000;
 
     private final ClusterClient cluster;
     private final Kind kind;
     private final Map<String, Integer> coordinators = new HashMap<>();
     private final Set<Call<?>> open = new LinkedHashSet<>();
-    /** The connection that failed last. Lookups avoid it, since a frozen broker costs them a timeout. */
-    private @Nullable BrokerConnection suspect;
-
     private boolean closed;
 
     /** How a coordinator is found and named, and the error for a broker that has none. */
@@ -124,11 +123,12 @@ public final class GroupCalls {
         private final AdminRequest<?, ?, T> request;
         private final Runnable onRepeat;
         private final Consumer<Reply<T>> callback;
-        private final Deque<Endpoint> round = new ArrayDeque<>();
+        private final Set<Endpoint> round = new LinkedHashSet<>();
         private Reply.Failure<T> lastFailure = new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false);
         private Cancellable deadline = () -> {};
         private Cancellable timer = () -> {};
         private Cancellable moveCheck = () -> {};
+        private Cancellable lookup = () -> {};
         private int failures;
         private int unsupported;
         private long step;
@@ -189,18 +189,19 @@ public final class GroupCalls {
                     onRepeat.run();
                 }
                 maybeApplied = true;
-                send(connection, request, ATTEMPT_TIMEOUT, value -> finish(Reply.of(value)));
+                Consumer<Reply<T>> once = beginStep(ATTEMPT_TIMEOUT, value -> finish(Reply.of(value)));
+                connection.group(request, reply -> cluster.loop().execute(() -> once.accept(reply)));
                 if (name != null) {
-                    watchForMove(name, target, step);
+                    watchForMove(name, target, connection);
                 }
             } else if (name != null && target < 0) {
-                send(anyBroker(), kind.find().apply(name), FIND_TIMEOUT, found -> {
+                find(name, null, beginStep(FIND_TIMEOUT, found -> {
                     if (coordinators.size() >= MAX_CACHED_GROUPS) {
                         coordinators.clear();
                     }
                     coordinators.put(name, found);
                     attempt();
-                });
+                }));
             } else {
                 onFailure(new Reply.Failure<>(
                         ErrorCode.BROKER_NOT_AVAILABLE, "broker " + target + " is not known to be up", false));
@@ -208,21 +209,20 @@ public final class GroupCalls {
         }
 
         /** A frozen or unreachable coordinator reports no error, so other brokers are asked while the response is late. */
-        private void watchForMove(String name, int target, long sent) {
-            moveCheck = cluster.loop().schedule(MOVE_CHECK_INTERVAL, () -> {
-                watchForMove(name, target, sent);
-                suspect = cluster.broker(target);
-                anyBroker()
-                        .group(
-                                kind.find().apply(name),
-                                reply -> cluster.loop().execute(() -> {
-                                    Integer found = reply.orNull();
-                                    if (sent == step && found != null && found != target) {
-                                        endStep();
-                                        coordinators.put(name, found);
-                                        attempt();
-                                    }
-                                }));
+        private void watchForMove(String name, int target, BrokerConnection coordinator) {
+            Duration pause = cluster.isSilent(coordinator) ? MOVE_CHECK_INTERVAL_IN_SILENCE : MOVE_CHECK_INTERVAL;
+            moveCheck = cluster.loop().schedule(pause, () -> {
+                cluster.probe(coordinator);
+                find(name, coordinator, reply -> {
+                    Integer found = reply.orNull();
+                    if (found == null || found == target) {
+                        watchForMove(name, target, coordinator);
+                    } else {
+                        endStep();
+                        coordinators.put(name, found);
+                        attempt();
+                    }
+                });
             });
         }
 
@@ -231,22 +231,31 @@ public final class GroupCalls {
             step++;
             timer.cancel();
             moveCheck.cancel();
+            lookup.cancel();
         }
 
         /**
          * Each call rotates through the brokers itself. The cluster's rotation also advances with each refresh, and
          * could skip the same broker every time.
          */
-        private BrokerConnection anyBroker() {
-            if (round.isEmpty()) {
-                round.addAll(cluster.inTurn());
+        private void find(String name, @Nullable BrokerConnection overdue, Consumer<Reply<Integer>> then) {
+            List<Endpoint> brokers = new ArrayList<>(cluster.inTurn());
+            brokers.sort(Comparator.comparing(round::contains));
+            BrokerConnection next = cluster.at(brokers.get(0));
+            if (next.equals(overdue) || cluster.isSilent(next)) {
+                round.add(brokers.get(0));
+                Collections.rotate(brokers, -1);
             }
-            BrokerConnection next = cluster.at(round.remove());
-            return next.equals(suspect) && !round.isEmpty() ? cluster.at(round.remove()) : next;
+            if (round.contains(brokers.get(0))) {
+                round.clear();
+            }
+            round.add(brokers.get(0));
+            lookup = cluster.askAny(
+                    brokers, (broker, found) -> cluster.at(broker).group(kind.find().apply(name), found), then);
         }
 
-        private <R> void send(
-                BrokerConnection connection, AdminRequest<?, ?, R> message, Duration timeout, Consumer<R> onValue) {
+        /** Returns the callback for the step's response, to be called on the loop. */
+        private <R> Consumer<Reply<R>> beginStep(Duration timeout, Consumer<R> onValue) {
             long sent = ++step;
             Consumer<Reply<R>> once = reply -> {
                 if (sent != step) {
@@ -256,13 +265,12 @@ public final class GroupCalls {
                 if (reply instanceof Reply.Value<R> response) {
                     onValue.accept(response.value());
                 } else if (reply instanceof Reply.Failure<R> failure) {
-                    suspect = failure.isVerdict() ? suspect : connection;
                     onFailure(new Reply.Failure<>(failure.error(), failure.message(), failure.isVerdict()));
                 }
             };
             timer = cluster.loop()
                     .schedule(timeout, () -> once.accept(Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response")));
-            connection.group(message, reply -> cluster.loop().execute(() -> once.accept(reply)));
+            return once;
         }
 
         private void onFailure(Reply.Failure<T> failure) {

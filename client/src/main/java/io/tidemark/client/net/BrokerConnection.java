@@ -21,6 +21,11 @@ public interface BrokerConnection extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** The time since a slow message last moved in either direction; {@code Long.MAX_VALUE} if that is not known. */
+    default long idleNs() {
+        return Long.MAX_VALUE;
+    }
+
     /** Opens a fetch stream for one reader, which must close it. Closing the connection closes it too. */
     FetchLane openFetches();
 

@@ -1,5 +1,7 @@
 package io.tidemark.client.net;
 
+import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -23,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * The metadata cache and broker connections of a producer, consumer or admin client. Confined to one event loop:
  * methods are called there, and callbacks run there.
  *
- * <p>Metadata is refreshed on {@link #refresh} and every {@code maxAge}, with at most one request in flight and a
- * backoff after failures. Requests rotate through the live brokers, then the bootstrap addresses.
+ * <p>Metadata is refreshed on {@link #refresh} and every {@code maxAge}, one refresh at a time and with a
+ * backoff after failures. Requests rotate through the live brokers, then the bootstrap addresses. They skip a broker
+ * that owes the response to a {@linkplain #probe probe}, and go to {@linkplain #askAny a second one} if the first is late.
  */
 public final class ClusterClient {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClient.class);
@@ -37,6 +40,8 @@ public final class ClusterClient {
     private final Clock clock;
     private final Randomness randomness;
     private final Connections connections;
+    private final Responsiveness responsiveness;
+    private final RefreshPace pace;
     private final SortedSet<String> topics = new TreeSet<>();
     private final Set<Runnable> listeners = new LinkedHashSet<>();
     private final Set<Runnable> watchers = new LinkedHashSet<>();
@@ -75,6 +80,8 @@ public final class ClusterClient {
         this.clock = runtime.clock();
         this.randomness = runtime.randomness();
         this.connections = new Connections(transport);
+        this.responsiveness = new Responsiveness(loop, clock);
+        this.pace = new RefreshPace(clock.monotonicNs());
         this.reconnectedAllNs = clock.monotonicNs();
         this.turn = randomness.nextInt(settings.bootstrap().size());
     }
@@ -195,12 +202,71 @@ public final class ClusterClient {
         return connections.to(inTurn().get(0));
     }
 
-    /** All known addresses; a different one comes first each time. */
+    /** All known addresses; a different one comes first each time. Those that owe the response to a probe come last. */
     public List<Endpoint> inTurn() {
         List<Endpoint> candidates = candidates();
         turn++;
         Collections.rotate(candidates, -Math.floorMod(turn, candidates.size()));
-        return candidates;
+        List<Endpoint> ordered = new ArrayList<>();
+        List<Endpoint> skipped = new ArrayList<>();
+        for (Endpoint address : candidates) {
+            BrokerConnection open = connections.ifOpen(address);
+            if (open != null && responsiveness.isInDoubt(open)) {
+                // Nothing else would show that it is back.
+                probe(open);
+                skipped.add(address);
+            } else {
+                ordered.add(address);
+            }
+        }
+        ordered.addAll(skipped);
+        turn += candidates.indexOf(ordered.get(0));
+        return ordered;
+    }
+
+    /**
+     * Sends a request that may be served twice to the first of these brokers, and after 250 ms without a response to further ones. The
+     * callback gets the first value, or the first broker's failure; once, on the loop, unless this is cancelled.
+     */
+    public <T> Cancellable askAny(
+            List<Endpoint> brokers, BiConsumer<Endpoint, Consumer<Reply<T>>> call, Consumer<Reply<T>> callback) {
+        return new HedgedCall<>(this, responsiveness, brokers, call, callback).start();
+    }
+
+    /**
+     * Watches a call until this is cancelled. Once it is 500 ms overdue, the broker is probed and {@code check} runs every 100 ms, except
+     * while a slow message moves on the connection.
+     *
+     * @param expected how long the broker may hold the call: a long poll's wait, and a throttle
+     */
+    public Cancellable whileOverdue(BrokerConnection broker, Duration expected, Runnable check) {
+        return new OverdueTimer(this, broker, check).start(expected);
+    }
+
+    /** Looks for the successor of a broker whose call is overdue. All such calls share about ten refreshes a second. */
+    public void refreshWithout(BrokerConnection broker) {
+        if (!Responsiveness.isMoving(broker)) {
+            probe(broker);
+            if (pace.onOverdue(clock.monotonicNs())) {
+                refresh();
+            }
+        }
+    }
+
+    /** Tests whether a broker responds at all, at most twice a second. Until it does, other brokers are asked first. */
+    public void probe(BrokerConnection broker) {
+        if (!closed) {
+            responsiveness.probe(broker);
+        }
+    }
+
+    /** Whether the broker has owed the response to its latest probe for 500 ms. */
+    public boolean isSilent(BrokerConnection broker) {
+        return responsiveness.isSilent(broker);
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** Schedules a metadata refresh. Calls during a refresh are coalesced into one more. */
@@ -243,16 +309,21 @@ public final class ClusterClient {
         afterCurrent.addAll(afterNext);
         afterNext.clear();
         Wire.MetadataCall call = new Wire.MetadataCall(List.copyOf(topics), Wire.MetadataCall.Scope.NAMED);
-        Endpoint broker = inTurn().get(0);
-        connections.to(broker).metadata(call, reply -> loop.execute(() -> onMetadata(ofThisCluster(broker, reply))));
+        askAny(
+                inTurn(),
+                (broker, callback) -> at(broker).metadata(call, reply -> callback.accept(ifUsable(broker, reply))),
+                this::onMetadata);
     }
 
     /**
      * A broker's former address may belong to another cluster by now. Only a bootstrap address may change the cluster
-     * id.
+     * id. On any thread.
      */
-    private Reply<Metadata> ofThisCluster(Endpoint broker, Reply<Metadata> reply) {
+    private Reply<Metadata> ifUsable(Endpoint broker, Reply<Metadata> reply) {
         Metadata response = reply.orNull();
+        if (response != null && response.brokers().isEmpty()) {
+            return Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "the broker has no cluster metadata yet");
+        }
         boolean foreign = response != null
                 && !response.clusterId().equals(metadata.clusterId())
                 && !settings.bootstrap().contains(broker);
@@ -271,8 +342,7 @@ public final class ClusterClient {
         }
         refreshing = false;
         Metadata told = reply.orNull();
-        boolean usable = told != null && !told.brokers().isEmpty();
-        if (usable && told != null) {
+        if (told != null) {
             failures = 0;
             lockout = null;
             lastProblem = "";
@@ -282,24 +352,21 @@ public final class ClusterClient {
             history.add(told, clock.monotonicNs());
             reconnectToListed(before);
             connections.keepOnly(candidates());
+            responsiveness.keepOnly(connections.all());
             armMaxAge();
-        } else {
+        } else if (reply instanceof Reply.Failure<Metadata> failure) {
             failures++;
             // Report a denial only after as many failures as there are addresses: one broker may have a bad
             // certificate.
-            if (failures >= candidates().size()
-                    && reply instanceof Reply.Failure<Metadata> refusal
-                    && refusal.error().isDenial()) {
-                lockout = refusal;
+            if (failures >= candidates().size() && failure.error().isDenial()) {
+                lockout = failure;
             }
-            lastProblem = reply instanceof Reply.Failure<Metadata> failure
-                    ? failure.error() + ": " + failure.message()
-                    : "the broker has no cluster metadata yet";
+            lastProblem = failure.error() + ": " + failure.message();
             LOG.debug("no metadata: {}", lastProblem);
             refreshWanted = true;
         }
         List.copyOf(listeners).forEach(Runnable::run);
-        if (usable || failures >= candidates().size()) {
+        if (told != null || failures >= candidates().size()) {
             List<Runnable> due = List.copyOf(afterCurrent);
             afterCurrent.clear();
             due.forEach(Runnable::run);

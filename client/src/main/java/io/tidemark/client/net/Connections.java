@@ -1,5 +1,8 @@
 package io.tidemark.client.net;
 
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.tidemark.model.Endpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +20,15 @@ final class Connections {
 
     BrokerConnection to(Endpoint endpoint) {
         return open.computeIfAbsent(endpoint, transport::connect);
+    }
+
+    @Nullable
+    BrokerConnection ifOpen(Endpoint endpoint) {
+        return open.get(endpoint);
+    }
+
+    Set<BrokerConnection> all() {
+        return new LinkedHashSet<>(open.values());
     }
 
     /** Closes connections to addresses that are not named any more. */

@@ -114,6 +114,11 @@ final class GrpcBrokerConnection implements BrokerConnection {
     }
 
     @Override
+    public long idleNs() {
+        return movement.idleNs();
+    }
+
+    @Override
     public FetchLane openFetches() {
         Lane lane = new Lane();
         lanes.add(lane);

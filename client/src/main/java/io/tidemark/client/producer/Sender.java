@@ -442,7 +442,7 @@ final class Sender {
 
     /**
      * Periodically expires batches past their delivery timeout, and requests that got no response. Also refreshes
-     * metadata while a response is slow or a partition backs off, so that a growing backoff does not delay finding a
+     * metadata while a response is overdue or a partition backs off, so that a growing backoff does not delay finding a
      * new leader.
      */
     private void check() {
@@ -459,11 +459,14 @@ final class Sender {
             settle(writer);
         }
         long requestNs = config.times().request().toNanos();
-        boolean slow = writers.values().stream().anyMatch(writer -> writer.isHeldBack(nowNs));
+        boolean isHeldBack = writers.values().stream().anyMatch(writer -> writer.isHeldBack(nowNs));
+        SortedSet<Integer> overdue = new TreeSet<>();
         for (Map.Entry<PendingBatch, Attempt> entry : List.copyOf(attempts.entrySet())) {
             long sinceNs =
                     windows.waitedNs(entry.getValue().leader(), entry.getValue().sentNs(), nowNs);
-            slow |= sinceNs > SLOW_ANSWER_NS;
+            if (sinceNs > SLOW_ANSWER_NS && idleNs(entry.getValue()) > SLOW_ANSWER_NS) {
+                overdue.add(entry.getValue().leader());
+            }
             if (sinceNs > requestNs + SLOW_ANSWER_NS && idleNs(entry.getValue()) > requestNs + SLOW_ANSWER_NS) {
                 PendingBatch batch = entry.getKey();
                 onResult(
@@ -473,10 +476,20 @@ final class Sender {
                                 batch.partition(), ErrorCode.REQUEST_TIMED_OUT, "no response", -1, -1, -1));
             }
         }
-        if (slow) {
+        overdue.forEach(this::lookForSuccessor);
+        if (isHeldBack) {
             cluster.refresh();
         }
         pump();
+    }
+
+    private void lookForSuccessor(int leader) {
+        BrokerConnection connection = cluster.broker(leader);
+        if (connection == null) {
+            metadataWanted = true;
+        } else {
+            cluster.refreshWithout(connection);
+        }
     }
 
     /** Sending a request again while its first copy still moves would only make the queue longer. */
@@ -498,7 +511,8 @@ final class Sender {
             return;
         }
         askingIdentity = true;
-        cluster.any().initProducerId(reply -> cluster.loop().execute(() -> onIdentity(reply)));
+        cluster.askAny(
+                cluster.inTurn(), (broker, callback) -> cluster.at(broker).initProducerId(callback), this::onIdentity);
     }
 
     private void onIdentity(Reply<ProducerIdentity> reply) {

@@ -118,7 +118,7 @@ final class ConsumerTopicTest {
         consumer.assignAll(TOPIC, "", new TreeMap<>(Map.of(0, 1L, 1, 1L)));
         loop.advance(Duration.ofMillis(100));
         createAgainWithTwoRecordsInEach();
-        loop.advance(Duration.ofMillis(2_100));
+        loop.advance(Duration.ofMillis(1_100));
 
         // when
         brokers.answer();

@@ -1,5 +1,6 @@
 package io.tidemark.client.consumer;
 
+import io.tidemark.model.Isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -476,6 +477,95 @@ final class FetcherTest {
         assertThat(later.broker()).isEqualTo(1);
         assertThat(later.call().parts().get(0).noRedirect()).isTrue();
         assertThat(failures).isEmpty();
+    }
+
+    // cockroach#80713: requests kept going to a stalled node.
+    @Test
+    void shouldLeaveASilentLeaderAsSoonAsItIsReplaced() {
+        Fetched stuck = only();
+        loop.advance(Duration.ofMillis(100));
+        brokers.freeze(1);
+        brokers.refreshedAt.clear();
+        loop.advance(Duration.ofMillis(890));
+        assertThat(brokers.refreshedAt).as("a long poll is not overdue").isEmpty();
+        loop.advance(Duration.ofMillis(800));
+        buffer.seek(SECOND, 60);
+        fetcher.pump();
+        assertThat(only().broker()).isEqualTo(2);
+
+        brokers.lead(0, 2, 2);
+        loop.advance(Duration.ofMillis(100));
+
+        Fetched next = only();
+        assertThat(next.broker()).isEqualTo(2);
+        assertThat(next.call().parts()).extracting(Wire.FetchPart::partition).containsOnly(FIRST, SECOND);
+        assertThat(brokers.refreshedAt).containsOnly(2);
+        assertThat(brokers.closedLanes).containsOnly(1, 2);
+        answer(stuck, data(FIRST, 50));
+        assertThat(buffer.poll(10)).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveASilentFollowerAndIgnoreItsLateError() {
+        Fetched atLeader = only();
+        buffer.seek(SECOND, 60);
+        answer(atLeader, redirect(2));
+        Fetched stuck = only();
+        brokers.freeze(2);
+
+        loop.advance(Duration.ofMillis(1_600));
+
+        Fetched back = only();
+        assertThat(back.broker()).isEqualTo(1);
+        assertThat(back.call().parts().get(0).noRedirect()).isTrue();
+        answer(stuck, error(FIRST, ErrorCode.OFFSET_OUT_OF_RANGE), data(SECOND, 60));
+        assertThat(failures).isEmpty();
+        assertThat(buffer.poll(10)).extracting(ConsumerRecord::offset).containsExactly(60L);
+    }
+
+    @Test
+    void shouldWaitForASlowFollowerThatResponds() {
+        answer(only(), redirect(2));
+        assertThat(only().broker()).isEqualTo(2);
+
+        loop.advance(Duration.ofSeconds(5));
+
+        assertThat(brokers.takeFetched()).isEmpty();
+    }
+
+    @Test
+    void shouldNotRefreshForAFetchThatIsThrottledOrMoves() {
+        loop.advance(Duration.ofMillis(100));
+        answer(
+                only(),
+                new Wire.FetchResult(
+                        FIRST, ErrorCode.NONE, "", 90, 40, ByteBuffer.allocate(0), null, -1, -1, 90, -1, 5_000));
+        brokers.refreshedAt.clear();
+
+        loop.advance(Duration.ofMillis(5_900));
+        brokers.idleNs = Duration.ofSeconds(1).toNanos();
+        loop.advance(Duration.ofSeconds(3));
+
+        assertThat(brokers.refreshedAt).isEmpty();
+    }
+
+    @Test
+    void shouldLookUpAnOffsetAtTheSuccessorOfASilentLeader() {
+        ClusterClient cluster = new ClusterClient(
+                new ClusterClient.Settings(List.of(FakeCluster.endpoint(2)), Duration.ofMinutes(5), RetryRules.DEFAULT),
+                new ClientRuntime(loop, loop, new NoJitter()),
+                brokers);
+        List<Reply<Long>> found = new ArrayList<>();
+        brokers.freeze(1);
+        new OffsetFinder(cluster, Isolation.READ_UNCOMMITTED)
+                .findHighWatermark(FIRST, "", Duration.ofSeconds(10), found::add);
+        loop.advance(Duration.ofSeconds(2));
+        assertThat(found).isEmpty();
+
+        brokers.lead(0, 2, 2);
+        loop.advance(Duration.ofMillis(300));
+
+        assertThat(found).containsExactly(Reply.of(FakeCluster.LATEST));
     }
 
     private static Wire.FetchResult redirect(int follower) {

@@ -1,5 +1,6 @@
 package io.tidemark.client.producer;
 
+import java.util.Objects;
 import com.google.protobuf.Message;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
@@ -73,6 +74,15 @@ public final class FakeCluster implements ClientTransport {
     /** What every connection says of its transfers. */
     public long idleNs = Long.MAX_VALUE;
 
+    /** The broker of each metadata request that named a topic. */
+    public final List<Integer> refreshedAt = new ArrayList<>();
+    /** The broker of each fetch lane that was closed. */
+    public final List<Integer> closedLanes = new ArrayList<>();
+    /** Brokers that refuse metadata requests at once. */
+    public final SortedSet<Integer> refusing = new TreeSet<>();
+
+    private final SortedMap<Integer, List<Runnable>> frozen = new TreeMap<>();
+
     final SortedMap<String, String> configs = new TreeMap<>();
 
     final FakeCoordinators coordinators = new FakeCoordinators();
@@ -132,6 +142,19 @@ public final class FakeCluster implements ClientTransport {
         away.remove(broker);
     }
 
+    /** The broker stays listed, and holds its unary calls. */
+    public void freeze(int broker) {
+        frozen.put(broker, new ArrayList<>());
+    }
+
+    public void thaw(int broker) {
+        Objects.requireNonNull(frozen.remove(broker)).forEach(Runnable::run);
+    }
+
+    public void coordinate(int broker) {
+        coordinators.broker = broker;
+    }
+
     public static Endpoint endpoint(int broker) {
         return new Endpoint("broker", broker);
     }
@@ -183,6 +206,20 @@ public final class FakeCluster implements ClientTransport {
             }
         }
 
+        private void serve(Runnable call) {
+            List<Runnable> held = frozen.get(broker);
+            if (held == null) {
+                call.run();
+            } else {
+                held.add(call);
+            }
+        }
+
+        @Override
+        public long idleNs() {
+            return idleNs;
+        }
+
         @Override
         public long producesIdleNs() {
             return idleNs;
@@ -192,12 +229,18 @@ public final class FakeCluster implements ClientTransport {
         public void metadata(Wire.MetadataCall call, Consumer<Reply<Metadata>> answer) {
             askedTopics = call.topics();
             whileAsked.run();
-            answer.accept(Reply.of(FakeCluster.this.metadata(call)));
+            if (!call.topics().isEmpty()) {
+                refreshedAt.add(broker);
+            }
+            serve(() -> answer.accept(
+                    refusing.contains(broker)
+                            ? Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "refused")
+                            : Reply.of(FakeCluster.this.metadata(call))));
         }
 
         @Override
         public void initProducerId(Consumer<Reply<Wire.ProducerIdentity>> answer) {
-            answer.accept(Reply.of(new Wire.ProducerIdentity(++lastProducerId, (short) 0)));
+            serve(() -> answer.accept(Reply.of(new Wire.ProducerIdentity(++lastProducerId, (short) 0))));
         }
 
         @Override
@@ -214,20 +257,22 @@ public final class FakeCluster implements ClientTransport {
                 }
 
                 @Override
-                public void close() {}
+                public void close() {
+                    closedLanes.add(broker);
+                }
             };
         }
 
         @Override
         public Cancellable listOffsets(
                 List<Wire.OffsetQuery> queries, Consumer<Reply<List<Wire.OffsetResult>>> answer) {
-            answer.accept(Reply.of(queries.stream()
+            serve(() -> answer.accept(Reply.of(queries.stream()
                     .map(query -> new Wire.OffsetResult(
                             query.partition(),
                             ErrorCode.NONE,
                             "",
                             query.position() == Wire.LogPosition.EARLIEST ? EARLIEST : LATEST))
-                    .toList()));
+                    .toList())));
             return () -> {};
         }
 
@@ -238,7 +283,7 @@ public final class FakeCluster implements ClientTransport {
 
         @Override
         public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
-            coordinators.call(request, answer);
+            serve(() -> coordinators.call(request, answer));
         }
 
         private AssertionError notAsked() {

@@ -19,13 +19,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Broker 1 as the coordinator of every transactional id and group. It responds at once, with the scripted errors first. */
+/** One broker as the coordinator of every transactional id and group. It responds at once, with the scripted errors first. */
 final class FakeCoordinators {
     /** All but the lookups, as "commit 0", with the producer's epoch. */
     final List<String> requests = new ArrayList<>();
 
     final Deque<ErrorCode> errors = new ArrayDeque<>();
     io.tidemark.wire.v1.ErrorCode offsetError = io.tidemark.wire.v1.ErrorCode.ERROR_CODE_NONE;
+    int broker = 1;
     boolean silent;
     boolean tooOld;
 
@@ -65,7 +66,7 @@ final class FakeCoordinators {
             return response.build();
         }
         return FindCoordinatorResponse.newBuilder()
-                .setCoordinator(BrokerNode.newBuilder().setId(1))
+                .setCoordinator(BrokerNode.newBuilder().setId(broker))
                 .build();
     }
 

@@ -470,4 +470,30 @@ final class SenderTest {
         assertThat(take()).isEmpty();
         assertThat(fixture.accumulator.usedBytes()).isZero();
     }
+
+    // cockroach#80713: requests kept going to a stalled node.
+    @Test
+    void shouldFindTheSuccessorOfASilentLeaderWithoutAskingIt() {
+        replaceSilentLeader(CONFIG);
+
+        assertThat(brokers.takeProduced()).extracting(FakeCluster.Produced::broker).containsExactly(1, 2);
+        assertThat(brokers.refreshedAt).containsOnly(2);
+    }
+
+    @Test
+    void shouldWaitOutARequestToASilentLeaderWithoutIdempotence() {
+        replaceSilentLeader(CONFIG.withAcks(Acks.LEADER));
+
+        assertThat(brokers.takeProduced()).extracting(FakeCluster.Produced::broker).containsExactly(1);
+        assertThat(told).isEmpty();
+    }
+
+    private void replaceSilentLeader(ProducerConfig config) {
+        new Fixture(config).send(FIRST, "a");
+        brokers.freeze(1);
+        brokers.refreshedAt.clear();
+        loop.advance(Duration.ofMillis(1_900));
+        brokers.lead(0, 2, 2);
+        loop.advance(Duration.ofMillis(130));
+    }
 }

@@ -63,6 +63,11 @@ final class RoutedConnection implements BrokerConnection {
     }
 
     @Override
+    public long idleNs() {
+        return current == null ? Long.MAX_VALUE : current.connection().idleNs();
+    }
+
+    @Override
     public FetchLane openFetches() {
         return new Lane();
     }
