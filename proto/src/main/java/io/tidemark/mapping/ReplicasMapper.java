@@ -17,6 +17,7 @@ public final class ReplicasMapper {
                     .setPath(each.path())
                     .setTotalBytes(each.totalBytes())
                     .setUsableBytes(each.usableBytes())
+                    .setDeletingBytes(each.deletingBytes())
                     .setLow(each.low());
         }
         for (BrokerReplicas.Replica each : held.replicas()) {
@@ -28,6 +29,7 @@ public final class ReplicasMapper {
                     .setEndPosition(each.endPosition())
                     .setLogEndOffset(each.logEndOffset())
                     .setHighWatermark(each.highWatermark())
+                    .setReadBytes(each.readBytes())
                     .setThrottled(each.throttled());
             each.tier()
                     .ifPresent(tier -> replica.getTierBuilder()
@@ -52,7 +54,7 @@ public final class ReplicasMapper {
                 wire.getBrokerId(),
                 wire.getDirectoriesList().stream()
                         .map(each -> new BrokerReplicas.Directory(
-                                each.getPath(), each.getTotalBytes(), each.getUsableBytes(), each.getLow()))
+                                each.getPath(), each.getTotalBytes(), each.getUsableBytes(), each.getLow(), each.getDeletingBytes()))
                         .toList(),
                 wire.getReplicasList().stream().map(ReplicasMapper::replica).toList());
     }
@@ -71,7 +73,8 @@ public final class ReplicasMapper {
                         .map(lag -> new BrokerReplicas.FollowerLag(
                                 lag.getBrokerId(), lag.getOffsets(), lag.getBytes(), lag.getMillis()))
                         .toList(),
-                wire.hasTier() ? Optional.of(tier(wire.getTier())) : Optional.empty());
+                wire.hasTier() ? Optional.of(tier(wire.getTier())) : Optional.empty(),
+                wire.getReadBytes());
     }
 
     private static BrokerReplicas.Tier tier(DescribeReplicasResponse.Tier wire) {

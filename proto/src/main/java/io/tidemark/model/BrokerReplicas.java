@@ -14,8 +14,14 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
      * A log directory, and the size and the free space of the file system that it is on; -1 if they cannot be told.
      *
      * @param low whether it is below its floor of free space
+     * @param deletingBytes the size of its deleted replicas whose files wait for {@code file.delete.delay.ms}
      */
-    public record Directory(String path, long totalBytes, long usableBytes, boolean low) {}
+    public record Directory(String path, long totalBytes, long usableBytes, boolean low, long deletingBytes) {
+        /** One without deleted replicas. */
+        public Directory(String path, long totalBytes, long usableBytes, boolean low) {
+            this(path, totalBytes, usableBytes, low, 0);
+        }
+    }
 
     /** What a copy is to its partition. */
     public enum Role {
@@ -32,6 +38,7 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
      * @param throttled whether this broker holds a copy of the partition to a rate now, as source or as target
      * @param followers as the leader knows them; empty in other roles
      * @param tier empty unless the partition is tiered; {@code sizeBytes} is then that of the local log
+     * @param readBytes rises by the bytes that this copy gives to consumers; only two readings of one process compare
      */
     public record Replica(
             TopicPartition partition,
@@ -43,9 +50,25 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
             long highWatermark,
             boolean throttled,
             List<FollowerLag> followers,
-            Optional<Tier> tier) {
+            Optional<Tier> tier,
+            long readBytes) {
         public Replica {
             followers = List.copyOf(followers);
+        }
+
+        /** One that no consumer has read. */
+        public Replica(
+                TopicPartition partition,
+                String directory,
+                Role role,
+                long sizeBytes,
+                long endPosition,
+                long logEndOffset,
+                long highWatermark,
+                boolean throttled,
+                List<FollowerLag> followers,
+                Optional<Tier> tier) {
+            this(partition, directory, role, sizeBytes, endPosition, logEndOffset, highWatermark, throttled, followers, tier, 0);
         }
 
         /** Of a partition that is not tiered. */

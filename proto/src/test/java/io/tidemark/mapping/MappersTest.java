@@ -20,6 +20,7 @@ import io.tidemark.wire.v1.DeleteTopicResponse;
 import io.tidemark.wire.v1.ElectLeadersRequest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What one side writes, the other reads; with every constant of every enum. */
@@ -84,9 +85,9 @@ final class MappersTest {
         List<BrokerReplicas.FollowerLag> lags = List.of(new BrokerReplicas.FollowerLag(8, 9, 10, 11));
         BrokerReplicas held = new BrokerReplicas(
                 1,
-                List.of(new BrokerReplicas.Directory("/d", 2, 3, true)),
+                List.of(new BrokerReplicas.Directory("/d", 2, 3, true, 8)),
                 Arrays.stream(BrokerReplicas.Role.values())
-                        .map(role -> new BrokerReplicas.Replica(PARTITION, "/d", role, 4, 5, 6, 7, true, lags))
+                        .map(role -> new BrokerReplicas.Replica(PARTITION, "/d", role, 4, 5, 6, 7, true, lags, Optional.empty(), 9))
                         .toList());
         assertThat(ReplicasMapper.fromWire(ReplicasMapper.toWire(held))).isEqualTo(held);
     }

@@ -49,17 +49,20 @@ public final class ReplicaInventory {
 
     /** Every directory and every log, each as of its own moment. Waits for locks and the disk: not for a listener's loops. */
     public BrokerReplicas take(Files files) {
+        // Logs, then deleted logs, then free space: bytes on their way out are never missed.
+        List<BrokerReplicas.Replica> replicas = logs.logs().stream().map(this::replica).toList();
         return new BrokerReplicas(
                 brokerId,
                 logs.directories().stream().map(path -> directory(files, path)).toList(),
-                logs.logs().stream().map(this::replica).toList());
+                replicas);
     }
 
     private BrokerReplicas.Directory directory(Files files, Path path) {
         boolean low = disks.of(path) != DiskLevel.OK;
+        long deleting = logs.deletingBytes(path);
         try {
             return new BrokerReplicas.Directory(
-                    path.toString(), files.totalSpaceBytes(path), files.freeSpaceBytes(path), low);
+                    path.toString(), files.totalSpaceBytes(path), files.freeSpaceBytes(path), low, deleting);
         } catch (IOException e) {
             return new BrokerReplicas.Directory(path.toString(), UNKNOWN, UNKNOWN, low);
         }
@@ -85,7 +88,8 @@ public final class ReplicaInventory {
                 highWatermark,
                 throttled,
                 followers,
-                partition.map(Partition::tier).filter(ReplicaTier::isTiered).map(tier -> describe(tier, log)));
+                partition.map(Partition::tier).filter(ReplicaTier::isTiered).map(tier -> describe(tier, log)),
+                partition.map(known -> known.consumerReads().givenBytes()).orElse(0L));
     }
 
     private static BrokerReplicas.Tier describe(ReplicaTier tier, Log log) {

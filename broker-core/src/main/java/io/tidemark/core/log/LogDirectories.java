@@ -373,14 +373,27 @@ public final class LogDirectories implements LogRegistry {
         if (log == null || !log.topicId().equals(topicId)) {
             return false;
         }
+        long sizeBytes = log.sizeBytes();
+        directoryOf(log).deletingBytes().addAndGet(sizeBytes);
         drop(log);
         Duration delay = log.config().retention().deleteDelay();
         log.closeAtOnce();
         log.forgetEnd();
         LogDirectory directory = directoryOf(log);
         Path renamed = directory.rename(partition.toString(), PartitionDirectoryName.deleted(partition, topicId));
-        scheduler.schedule(delay, () -> directory.deleteTree(renamed));
+        scheduler.schedule(delay, () -> {
+            directory.deleteTree(renamed);
+            directory.deletingBytes().addAndGet(-sizeBytes);
+        });
         return true;
+    }
+
+    @Override
+    public long deletingBytes(Path directory) {
+        return directories.stream()
+                .filter(each -> each.path().equals(directory))
+                .mapToLong(each -> each.deletingBytes().get())
+                .sum();
     }
 
     @Override

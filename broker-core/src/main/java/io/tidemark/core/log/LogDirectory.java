@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class LogDirectory implements RecoveryPoints {
     private final CleanerCheckpoint cleanerCheckpoint;
     private final LogLoader.Stop stop;
     private final PacedDeleter unlinking = new PacedDeleter();
+    private final AtomicLong deletingBytes = new AtomicLong();
     private SortedMap<TopicPartition, Long> recoveryPoints;
     private SortedMap<TopicPartition, Long> startOffsets;
     private volatile Optional<LogEndTable> ends = Optional.empty();
@@ -97,6 +99,11 @@ final class LogDirectory implements RecoveryPoints {
 
     PacedDeleter unlinking() {
         return unlinking;
+    }
+
+    /** The size of its deleted logs whose files are still there. */
+    AtomicLong deletingBytes() {
+        return deletingBytes;
     }
 
     /** Keeps a record of where logs end on this boot; before any is loaded. */

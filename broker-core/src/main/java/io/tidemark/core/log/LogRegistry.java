@@ -31,6 +31,11 @@ public interface LogRegistry {
     /** Directories in the order of {@code log.dirs}. */
     List<Path> directories();
 
+    /** The size of the directory's deleted logs whose files wait for their delay. Does not block. */
+    default long deletingBytes(Path directory) {
+        return 0;
+    }
+
     /**
      * Deletes the log if its topic id matches: renames the directory at once, deletes files after the configured delay.
      *

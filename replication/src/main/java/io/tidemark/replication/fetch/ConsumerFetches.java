@@ -182,11 +182,21 @@ final class ConsumerFetches {
         try {
             Pass pass = read(request, reach, mayWait);
             if (pass.movesTo == null && !pass.mustWait()) {
+                count(pass.results);
                 answer.accept(Arrays.asList(pass.results));
             }
             return pass;
         } finally {
             request.lease().release();
+        }
+    }
+
+    private void count(ConsumerFetch.Result[] results) {
+        for (ConsumerFetch.Result result : results) {
+            if (result.sizeBytes() > 0) {
+                replicas.partition(result.partition())
+                        .ifPresent(partition -> partition.consumerReads().onGiven(result.sizeBytes()));
+            }
         }
     }
 
