@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -63,10 +64,18 @@ public record CopyRate(double copiedBytes, double inflowBytes, double seconds) {
      */
     public static long bytesToKeepUp(
             List<PartitionMove> moves, int batchSize, ClusterLayout before, ClusterLayout now) {
+        return ofBusiestBroker(moves, batchSize, now, partition -> partition.appendedSince(before));
+    }
+
+    static long ofBusiestBroker(
+            List<PartitionMove> moves,
+            int batchSize,
+            ClusterLayout now,
+            ToLongFunction<ClusterLayout.Partition> inflow) {
         Map<Integer, List<Long>> in = new HashMap<>();
         Map<Integer, List<Long>> out = new HashMap<>();
         moves.forEach(move -> now.partitionOf(move).ifPresent(partition -> {
-            long appended = partition.appendedSince(before);
+            long appended = inflow.applyAsLong(partition);
             move.adding()
                     .forEach(id ->
                             in.computeIfAbsent(id, broker -> new ArrayList<>()).add(appended));

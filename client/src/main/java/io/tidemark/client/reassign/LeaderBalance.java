@@ -70,10 +70,8 @@ final class LeaderBalance {
     }
 
     private void prefer(Entry entry, int leader) {
-        List<Integer> target = new ArrayList<>(entry.target);
-        Collections.swap(target, 0, target.indexOf(leader));
         offersOf(entry).forEach(offer -> offer.remove(entry));
-        draft.assign(entry, target, "balance leaders");
+        draft.prefer(entry, leader, "balance leaders");
         offersOf(entry).forEach(offer -> offer.add(entry));
     }
 

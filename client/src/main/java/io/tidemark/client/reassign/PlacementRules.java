@@ -39,6 +39,22 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
             ClusterLayout.Partition partition,
             List<Integer> target,
             IntFunction<Incoming> incoming) {
+        // A replica that stays needs no room, but must be live: a move ends when its whole target is in sync.
+        return objectionGiven(
+                layout,
+                partition,
+                target,
+                id -> partition.state().replicas().contains(id) && layout.isLive(id)
+                        ? Optional.empty()
+                        : refusal(layout, id, incoming.apply(id).with(partition.sizeBytes())));
+    }
+
+    /** As {@link #objection}, given why each broker may not be in the target. */
+    Optional<String> objectionGiven(
+            ClusterLayout layout,
+            ClusterLayout.Partition partition,
+            List<Integer> target,
+            IntFunction<Optional<String>> refusals) {
         List<Integer> origin = partition.state().replicas();
         if (!partition.movedBy().isEmpty()) {
             return Optional.of("reassignment " + partition.movedBy() + " is moving it");
@@ -54,11 +70,7 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
                     + partition.state().minIsr());
         }
         for (int id : target) {
-            // A replica that stays needs no room, but must be live: a move ends when its whole target is in sync.
-
-            Optional<String> refusal = origin.contains(id) && layout.isLive(id)
-                    ? Optional.empty()
-                    : refusal(layout, id, incoming.apply(id).with(partition.sizeBytes()));
+            Optional<String> refusal = refusals.apply(id);
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -70,12 +82,23 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
         return Optional.empty();
     }
 
+    /** Whether the broker can receive so much. */
+    boolean admits(ClusterLayout.Broker broker, Incoming incoming) {
+        return broker.availability() == ClusterLayout.Availability.READY
+                && !broker.diskLow()
+                && incoming.replicas() <= broker.freeReplicas()
+                && broker.percentWith(incoming.bytes()) <= diskLimitPercent;
+    }
+
     /** Why the broker cannot receive so much, if it cannot. */
     Optional<String> refusal(ClusterLayout layout, int id, Incoming incoming) {
         long bytes = incoming.bytes();
         ClusterLayout.Broker broker = layout.brokers().get(id);
         if (broker == null) {
             return Optional.of("broker " + id + " is down or unknown");
+        }
+        if (admits(broker, incoming)) {
+            return Optional.empty();
         }
         if (broker.diskLow()) {
             return Optional.of("broker " + id + " is below its free disk space floor");
@@ -88,11 +111,8 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
             case DRAINED -> Optional.of("broker " + id + " is drained");
             case SILENT -> Optional.of("broker " + id + " does not respond");
             case READY ->
-                broker.percentWith(bytes) <= diskLimitPercent
-                        ? Optional.empty()
-                        : Optional.of(
-                                "the disk of broker " + id + " would be " + (long) Math.ceil(broker.percentWith(bytes))
-                                        + " % full, above the limit of " + diskLimitPercent + " %");
+                Optional.of("the disk of broker " + id + " would be " + (long) Math.ceil(broker.percentWith(bytes))
+                        + " % full, above the limit of " + diskLimitPercent + " %");
         };
     }
 }

@@ -1,12 +1,8 @@
 package io.tidemark.client.reassign;
 
 import io.tidemark.client.reassign.Draft.Entry;
-import io.tidemark.client.reassign.Draft.Load;
+import io.tidemark.client.reassign.internal.Steps;
 import io.tidemark.model.TopicPartition;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +68,7 @@ public final class Planner {
     /** Repairs racks, then evens out replicas, bytes and leaders over the brokers that are ready. */
     public Plan rebalance(Objective objective) {
         Draft draft = draft(objective);
-        draft.entries().forEach(entry -> spread(draft, entry));
+        draft.entries().forEach(choice(draft)::spread);
         ReplicaBalance balance = new ReplicaBalance(draft, objective);
         do {
             balance.evenCounts(broker -> true);
@@ -91,7 +87,7 @@ public final class Planner {
     /** Spreads each partition over as many racks as there are, or as it has replicas. */
     public Plan repairRacks() {
         Draft draft = draft();
-        draft.entries().forEach(entry -> spread(draft, entry));
+        draft.entries().forEach(choice(draft)::spread);
         return draft.plan();
     }
 
@@ -99,7 +95,7 @@ public final class Planner {
     public Plan decommission(Set<Integer> leaving) {
         leaving.forEach(this::requireKnown);
         Draft draft = draft();
-        draft.entries().forEach(entry -> evacuate(draft, entry, leaving));
+        draft.entries().forEach(entry -> choice(draft).evacuate(entry, leaving));
         return draft.plan();
     }
 
@@ -126,7 +122,7 @@ public final class Planner {
         });
         Draft draft = draft();
         for (Entry entry : draft.entries()) {
-            resize(draft, entry, factors.getOrDefault(entry.partition.name().topic(), entry.origin.size()));
+            choice(draft).resize(entry, factors.getOrDefault(entry.partition.name().topic(), entry.origin.size()));
         }
         return draft.plan();
     }
@@ -142,94 +138,13 @@ public final class Planner {
         return draft.plan();
     }
 
-    private void evacuate(Draft draft, Entry entry, Set<Integer> leaving) {
-        List<Integer> target = new ArrayList<>(entry.origin);
-        for (Integer broker : entry.origin.stream().filter(leaving::contains).toList()) {
-            Optional<Integer> successor = bestAddition(draft, entry, without(target, leaving), leaving);
-            if (successor.isPresent()) {
-                target.set(target.indexOf(broker), successor.get());
-            } else if (rules.waivers().contains(PlacementRules.Waiver.FEWER_REPLICAS)) {
-                target.remove(broker);
-            } else {
-                draft.refuse(
-                        entry,
-                        tooFewBrokers(
-                                entry.origin.size(), without(target, leaving).size()));
-                return;
-            }
-        }
-        draft.assign(entry, target, "decommission");
+    /** The single steps that the autopilot takes. Not part of the API. */
+    public Steps steps(Steps.Scope scope) {
+        return new SingleSteps(layout, rules, topics, scope);
     }
 
-    private void resize(Draft draft, Entry entry, int factor) {
-        List<Integer> target = new ArrayList<>(entry.origin);
-        while (target.size() > factor) {
-            target.remove(bestRemoval(draft, entry, target));
-        }
-        while (target.size() < factor) {
-            Optional<Integer> added = bestAddition(draft, entry, target, Set.of());
-            if (added.isEmpty()) {
-                draft.refuse(entry, tooFewBrokers(factor, target.size()));
-                return;
-            }
-            target.add(added.get());
-        }
-        draft.assign(entry, target, "replication factor " + factor);
-    }
-
-    private void spread(Draft draft, Entry entry) {
-        // The rack of a broker that is down is not known: its replica is neither counted nor moved.
-        List<Integer> live = entry.origin.stream().filter(layout::isLive).toList();
-        List<Integer> target = entry.origin;
-        while (layout.racksOf(live) < live.size()) {
-            int crowded = bestRemoval(draft, entry, live);
-            Integer added = bestAddition(draft, entry, live, Set.of()).orElse(crowded);
-            List<Integer> wider = Draft.replaced(live, crowded, added);
-            if (layout.racksOf(wider) <= layout.racksOf(live)) {
-                break;
-            }
-            live = wider;
-            target = Draft.replaced(target, crowded, added);
-        }
-        draft.assign(entry, target, "repair racks");
-    }
-
-    /**
-     * Picks the broker to add. Prefers a new rack, then room for the replica, then the lowest load. The rules may still
-     * reject it.
-     */
-    private Optional<Integer> bestAddition(Draft draft, Entry entry, List<Integer> staying, Set<Integer> excluded) {
-        Set<String> taken = new HashSet<>(Set.of(""));
-        staying.forEach(broker -> taken.add(layout.rackOf(broker)));
-        return draft.ready().stream()
-                .filter(load -> !staying.contains(load.broker) && !excluded.contains(load.broker))
-                .min(Comparator.<Load, Boolean>comparing(load -> taken.contains(layout.rackOf(load.broker)))
-                        .thenComparing(load -> !draft.hasRoom(entry, load.broker))
-                        .thenComparingInt(load -> load.replicas.size())
-                        .thenComparingLong(load -> load.weight))
-                .map(load -> load.broker);
-    }
-
-    /**
-     * Picks the replica to remove. Prefers, in this order, one that loses no rack, is out of sync, is on a drained
-     * broker, is not the preferred leader, or is on the fullest broker.
-     */
-    private Integer bestRemoval(Draft draft, Entry entry, List<Integer> replicas) {
-        return Collections.min(
-                replicas,
-                Comparator.<Integer>comparingInt(id -> -layout.racksOf(without(replicas, Set.of(id))))
-                        .thenComparing(id -> entry.partition.state().isr().contains(id))
-                        .thenComparing(id -> layout.isReady(id))
-                        .thenComparing(id -> id.equals(entry.origin.get(0)))
-                        .thenComparingInt(id -> -draft.load(id).replicas.size()));
-    }
-
-    private static List<Integer> without(List<Integer> replicas, Set<Integer> excluded) {
-        return replicas.stream().filter(id -> !excluded.contains(id)).toList();
-    }
-
-    private static String tooFewBrokers(int factor, int brokers) {
-        return "replication factor " + factor + " needs more brokers than the " + brokers + " that can hold it";
+    private ReplicaChoice choice(Draft draft) {
+        return new ReplicaChoice(layout, rules, draft);
     }
 
     private Draft draft() {
@@ -238,7 +153,8 @@ public final class Planner {
 
     private Draft draft(Objective objective) {
         return new Draft(
-                layout, rules, topics, objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes);
+                layout, rules, topics, objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes,
+                new Steps.Scope(partition -> true, ClusterLayout.Partition::sizeBytes));
     }
 
     private boolean isSelected(TopicPartition name) {

@@ -82,16 +82,18 @@ final class ReplicaBalance {
         if (small == null) {
             return false;
         }
-        Optional<Entry> large = from.nearest(small.weight + gap / 2, entry -> {
-            long net = entry.weight - small.weight;
-            // Much copying for a gap that hardly narrows is not worth it.
-            return Math.min(net, gap - net) > entry.weight * TOLERANCE && draft.mayShift(entry, from, to);
-        });
+        Optional<Entry> large = from.nearest(small.weight + gap / 2, entry -> narrows((double) gap, (double) entry.weight, (double) small.weight) && draft.mayShift(entry, from, to));
         large.ifPresent(entry -> {
             draft.shift(entry, from, to, reason);
             draft.shift(small, to, from, reason);
         });
         return large.isPresent();
+    }
+
+    /** Whether giving one weight and taking another back is worth it: much moving for a gap that hardly narrows is not. */
+    static boolean narrows(double gap, double given, double taken) {
+        double net = given - taken;
+        return Math.min(net, gap - net) > given * TOLERANCE;
     }
 
     /**
