@@ -444,6 +444,15 @@ public enum SafetyRule {
     /** After a pause, a link that fetches by name checks the topic's id. Without it the copy goes on in a topic that was created anew. */
     PAUSE_RECHECKS_TOPIC_ID("M1", "topic's id trusted after a pause"),
 
+    /** The autopilot counts a tiered replica with the size that it grows to. Without it only the tail counts, and disks overfill. */
+    PLAN_COUNTS_LOCAL_SIZE("A4", "tiered replica planned by its tail"),
+
+    /** A partition keeps its mean traffic through a change of leader. Without it a moved one looks idle, and more moves follow. */
+    RATE_SURVIVES_LEADER_CHANGE("A6", "traffic forgotten at a change of leader"),
+
+    /** The autopilot cancels a move whose target is gone. Without it the move blocks its partition's repair forever. */
+    DEAD_TARGET_IS_REPLANNED("A7", "move to a gone broker stays open"),
+
     /** A bucket that lacks what a tier once had is not taken for a new tier. Without it the log start jumps to the local one. */
     ABSENT_IS_NOT_DELETED("R5", "lost bucket taken for a new tier"),
 

@@ -1,0 +1,183 @@
+package io.tidemark.server.autopilot;
+
+import io.tidemark.client.reassign.ClusterLayout;
+import io.tidemark.client.reassign.internal.Rate;
+import io.tidemark.client.reassign.internal.Traffic;
+import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.AutopilotSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Each partition's traffic, as means that fade over 30 minutes and over 24 hours. A broker's traffic is summed from the partitions
+ * that it has now, so a move shows at once. Pure.
+ */
+final class TrafficMeans {
+    static final Duration RECENT = Duration.ofMinutes(30);
+    static final Duration DAY = Duration.ofHours(24);
+
+    /** A longer time between two readings counts as this much. */
+    private static final Duration LONGEST_GAP = Duration.ofHours(3);
+
+    private static final long FLOOR_BYTES_PER_SECOND = 5_000_000;
+
+    /** A low throttle means a small network, where less traffic matters. */
+    private static final int THROTTLE_PER_FLOOR = 10;
+
+    private final SafetyRules rules;
+    private final Map<TopicPartition, Flow> flows = new HashMap<>();
+
+    /** What consumers read from each broker's followers. It does not move with a leadership. */
+    private final Map<Integer, Rate> followerReads = new HashMap<>();
+
+    private @Nullable Reading last;
+    private long observedNanos;
+    private Traffic sent = new Traffic(new TreeMap<>(), partition -> Rate.ZERO, 0);
+    private Traffic received = sent;
+
+    /** One partition's means. */
+    private static final class Flow {
+        private Rate appended = Rate.ZERO;
+        private Rate read = Rate.ZERO;
+        private double lastAppended;
+    }
+
+    /** The time between two readings, and its share in each mean. */
+    private record Interval(double seconds, double recentShare, double dailyShare) {
+        Rate update(Rate mean, long bytes) {
+            double rate = bytes / seconds;
+            return mean.plus(new Rate((rate - mean.recent()) * recentShare, (rate - mean.daily()) * dailyShare));
+        }
+    }
+
+    TrafficMeans(SafetyRules rules) {
+        this.rules = rules;
+    }
+
+    void observe(Reading reading) {
+        if (last != null && reading.nanos() - last.nanos() > 0) {
+            measure(last.layout(), reading.layout(), advance(reading.nanos() - last.nanos(), reading.view().settings()));
+        }
+        last = reading;
+        sum(reading);
+    }
+
+    /** Whether the readings cover a day. Before that, the long mean cannot tell a hot spot from a daily wave. */
+    boolean coversADay(AutopilotSettings settings) {
+        return observedNanos >= settings.scaled(DAY).toNanos();
+    }
+
+    /** To consumers, followers and the tier. */
+    Traffic sent() {
+        return sent;
+    }
+
+    /** From producers, leaders and a mirror's source. */
+    Traffic received() {
+        return received;
+    }
+
+    /** The bytes per second that a copy of the partition must keep up with. */
+    long inflow(ClusterLayout.Partition partition) {
+        Flow flow = flows.get(partition.name());
+        return flow == null ? 0 : Math.round(Math.max(flow.lastAppended, flow.appended.recent()));
+    }
+
+    private Interval advance(long nanos, AutopilotSettings settings) {
+        long counted = Math.min(nanos, settings.scaled(LONGEST_GAP).toNanos());
+        observedNanos += counted;
+        return new Interval(nanos / 1e9, share(counted, settings.scaled(RECENT)), share(counted, settings.scaled(DAY)));
+    }
+
+    /** The time before the first reading has no weight. */
+    private double share(long nanos, Duration fade) {
+        double fadeNanos = (double) fade.toNanos();
+        return StrictMath.expm1(-nanos / fadeNanos) / StrictMath.expm1(-observedNanos / fadeNanos);
+    }
+
+    private void measure(ClusterLayout earlier, ClusterLayout layout, Interval interval) {
+        Map<Integer, Long> readFromFollowers = new HashMap<>();
+        for (ClusterLayout.Partition before : earlier.partitions().values()) {
+            ClusterLayout.Partition now = layout.partitions().get(before.name());
+            if (now == null || !now.topicId().equals(before.topicId())) {
+                flows.remove(before.name());
+            } else if (now.state().leaderEpoch() == before.state().leaderEpoch()) {
+                compare(before, now, interval, readFromFollowers);
+            } else if (!rules.keeps(SafetyRule.RATE_SURVIVES_LEADER_CHANGE)) {
+                flows.remove(before.name());
+            }
+        }
+        followerReads.keySet().retainAll(layout.brokers().keySet());
+        for (int id : layout.brokers().keySet()) {
+            followerReads.put(
+                    id,
+                    interval.update(followerReads.getOrDefault(id, Rate.ZERO), readFromFollowers.getOrDefault(id, 0L)));
+        }
+    }
+
+    /** Only counters of one process in one role compare. Without such a pair the means stay as they are. */
+    private void compare(
+            ClusterLayout.Partition before,
+            ClusterLayout.Partition now,
+            Interval interval,
+            Map<Integer, Long> readFromFollowers) {
+        now.copies().forEach((broker, copy) -> {
+            BrokerReplicas.Replica then = before.copies().get(broker);
+            if (then == null || then.role() != copy.role()) {
+                return;
+            }
+            long appended = copy.endPosition() - then.endPosition();
+            long read = copy.readBytes() - then.readBytes();
+            if (broker == now.state().leader() && appended >= 0 && read >= 0) {
+                Flow flow = flows.computeIfAbsent(now.name(), name -> new Flow());
+                flow.appended = interval.update(flow.appended, appended);
+                flow.read = interval.update(flow.read, read);
+                flow.lastAppended = appended / interval.seconds();
+            } else if (copy.role() == BrokerReplicas.Role.FOLLOWER && read > 0) {
+                readFromFollowers.merge(broker, read, Long::sum);
+            }
+        });
+    }
+
+    private void sum(Reading reading) {
+        SortedMap<Integer, Rate> out = new TreeMap<>();
+        SortedMap<Integer, Rate> in = new TreeMap<>();
+        for (ClusterLayout.Broker broker : reading.layout().brokers().values()) {
+            if (broker.availability() == ClusterLayout.Availability.READY) {
+                out.put(broker.id(), followerReads.getOrDefault(broker.id(), Rate.ZERO));
+                in.put(broker.id(), Rate.ZERO);
+            }
+        }
+        for (ClusterLayout.Partition partition : reading.layout().partitions().values()) {
+            out.computeIfPresent(partition.state().leader(), (id, sum) -> sum.plus(sentBy(partition)));
+            Rate appended = appendedTo(partition);
+            for (int broker : partition.state().replicas()) {
+                if (!partition.state().adding().contains(broker)) {
+                    in.computeIfPresent(broker, (id, sum) -> sum.plus(appended));
+                }
+            }
+        }
+        long floor = Math.min(
+                FLOOR_BYTES_PER_SECOND, reading.view().settings().throttleBytesPerSecond() / THROTTLE_PER_FLOOR);
+        sent = new Traffic(out, this::sentBy, floor);
+        received = new Traffic(in, this::appendedTo, floor);
+    }
+
+    private Rate appendedTo(ClusterLayout.Partition partition) {
+        Flow flow = flows.get(partition.name());
+        return flow == null ? Rate.ZERO : flow.appended;
+    }
+
+    private Rate sentBy(ClusterLayout.Partition partition) {
+        Flow flow = flows.get(partition.name());
+        int copies = partition.state().replicationFactor() - 1 + (DiskSpace.isTiered(partition) ? 1 : 0);
+        return flow == null ? Rate.ZERO : flow.read.plus(flow.appended.times(copies));
+    }
+}
