@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   replicas come                   as adding ones, out of sync
- *   replicas of the origin go       all who remain were in sync, validly; or, with the autopilot, a new one was and none who goes
+ *   replicas of the origin go       all who remain were in sync, validly; or, in the autopilot's move, a new one was and none who goes
  *                                   was counted on
  *   adding replicas go (a cancel)   the origin remains, in its order; if one who goes was counted on, min ISR valid members remain
  *   any replica goes                the leader epoch rises, and those who remain keep their places
@@ -27,10 +27,10 @@ final class CopiesKept implements Invariant {
 
     @Override
     public void afterEvent(Look look) {
-        look.steps().forEach(step -> check(step, look.hasAutopilotMoved()));
+        look.steps().forEach(step -> check(step, look.endsMoveOfAutopilot(step)));
     }
 
-    void check(StateStep step, boolean withAutopilot) {
+    void check(StateStep step, boolean ofAutopilot) {
         PartitionState before = step.before();
         PartitionState after = step.after();
         require(
@@ -45,11 +45,11 @@ final class CopiesKept implements Invariant {
                 step,
                 "a new replica is counted on");
         if (!after.replicas().containsAll(before.replicas())) {
-            checkRemoval(step, before, after, withAutopilot);
+            checkRemoval(step, before, after, ofAutopilot);
         }
     }
 
-    private void checkRemoval(StateStep step, PartitionState before, PartitionState after, boolean withAutopilot) {
+    private void checkRemoval(StateStep step, PartitionState before, PartitionState after, boolean ofAutopilot) {
         List<Member> staying = before.isr().stream()
                 .filter(member -> after.isReplica(member.brokerId()))
                 .toList();
@@ -61,7 +61,7 @@ final class CopiesKept implements Invariant {
         if (after.replicas().equals(before.replicas().subList(0, before.replicationFactor()))) {
             require(!countedOn || valid >= after.effectiveMinIsr(), step, "a cancel drops copies that records rest on");
         } else {
-            boolean mayEndEarly = withAutopilot && !countedOn && before.movement().adding().stream().anyMatch(after::inIsr);
+            boolean mayEndEarly = ofAutopilot && !countedOn && before.movement().adding().stream().anyMatch(after::inIsr);
             require(mayEndEarly || valid == after.replicas().size(), step, "old replicas go before the target is in sync");
         }
     }

@@ -53,8 +53,8 @@ final class Look {
         return steps;
     }
 
-    boolean hasAutopilotMoved() {
-        return history.states.hasAutopilotMoved();
+    boolean endsMoveOfAutopilot(StateStep step) {
+        return history.states.endsMoveOfAutopilot(step);
     }
 
     /** Success that brokers answered under acks=all, in order. */

@@ -37,10 +37,11 @@ final class StateWatch implements ZkTree.Changes {
     private final SortedSet<TopicPartition> forced = new TreeSet<>();
 
     private final SortedSet<Long> momentsOfForcedRestores = new TreeSet<>();
+    private final SortedSet<TopicPartition> movedByAutopilot = new TreeSet<>();
+    private final SortedSet<Long> momentsOfAutopilotsEnds = new TreeSet<>();
     private List<StateStep> steps = new ArrayList<>();
     private int controllerEpoch = -1;
     private boolean livesChanged;
-    private boolean autopilotMoved;
 
     private record TopicText(String text, ZkContent.Topic topic) {}
 
@@ -57,8 +58,6 @@ final class StateWatch implements ZkTree.Changes {
             onTopic(path.substring(ZkPaths.TOPICS.length() + 1));
         } else if (path.startsWith(ZkPaths.BROKER_INCARNATIONS + "/")) {
             onIncarnation(path);
-        } else if (path.startsWith(ZkPaths.REASSIGNMENTS + "/autopilot-")) {
-            autopilotMoved = true;
         } else if (path.equals(ZkPaths.CONTROLLER_EPOCH)) {
             ZkNode node = tree.get(path).value();
             controllerEpoch = node == null
@@ -140,9 +139,9 @@ final class StateWatch implements ZkTree.Changes {
         return mayBeUnclean.contains(partition.topic());
     }
 
-    /** Whether a reassignment of the autopilot was ever stored. */
-    boolean hasAutopilotMoved() {
-        return autopilotMoved;
+    /** Whether the step ends a move that the autopilot had open. */
+    boolean endsMoveOfAutopilot(StateStep step) {
+        return momentsOfAutopilotsEnds.contains(step.moment());
     }
 
     /** The writes since the last call, in order. */
@@ -193,7 +192,23 @@ final class StateWatch implements ZkTree.Changes {
         } else if (step.kind() == Kind.RECOVERY || step.kind() == Kind.RESTORED) {
             afterRecovery.add(partition);
         }
+        followMove(step);
         steps.add(step);
+    }
+
+    /** The owner is read when a move begins, because a takeover changes it in the request that ends the move. */
+    private void followMove(StateStep step) {
+        PartitionState before = step.before();
+        boolean moving = step.after().movement().isUnderWay();
+        if (moving && before != null && before.movement().isUnderWay()) {
+            return;
+        }
+        if (movedByAutopilot.remove(step.partition()) && !moving) {
+            momentsOfAutopilotsEnds.add(step.moment());
+        }
+        if (moving && AutopilotMoves.isOpen(tree, step.partition())) {
+            movedByAutopilot.add(step.partition());
+        }
     }
 
     private void onIncarnation(String path) {
