@@ -50,6 +50,7 @@ public final class RestoreDetector {
     private final Runnable onRestore;
     private final SafetyRules rules;
     private ClusterMark seen;
+    private ClusterMark written;
     private Cancellable next = () -> {};
     private @Nullable Runnable waiting;
     private boolean started;
@@ -71,6 +72,7 @@ public final class RestoreDetector {
         this.loop = loop;
         this.path = RestoreNodes.mark(local.brokerId());
         this.seen = local.onDisk();
+        this.written = seen;
         this.store = local.store();
         this.onRestore = local.onRestore();
         this.rules = rules;
@@ -156,6 +158,10 @@ public final class RestoreDetector {
         Decoded<ClusterMark> stored = RestoreNodes.decode(path, nodes.get(path));
         ZkNode epoch = nodes.get(ZkPaths.CONTROLLER_EPOCH);
         boolean restored = RestoreNodes.isBehind(before, stored, epoch) && rules.keeps(SafetyRule.RESTORE_IS_NOTICED);
+        if (restored) {
+            // A push of the backup's state may have called a broker emptied that has returned since.
+            seen = seen.merge(written);
+        }
         long storedCount = stored.toOptional().orElse(ClusterMark.NONE).count();
         ClusterMark mark = seen.withCount(Math.max(seen.count(), storedCount) + 1);
         List<ZkOp> operations = new ArrayList<>(List.of(RestoreNodes.put(path, nodes.get(path), mark)));
@@ -190,6 +196,7 @@ public final class RestoreDetector {
 
     private void onWritten(ClusterMark mark, @Nullable Runnable done) {
         writing = false;
+        written = mark;
         seen = seen.withCount(mark.count());
         if (rules.keeps(SafetyRule.MARK_IS_STORED)) {
             store.accept(mark);

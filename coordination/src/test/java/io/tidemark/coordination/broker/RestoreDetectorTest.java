@@ -6,18 +6,22 @@ import io.tidemark.coordination.zookeeper.ManualZkSession;
 import io.tidemark.coordination.zookeeper.RestoreNodes;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +109,19 @@ final class RestoreDetectorTest {
         restart();
 
         assertThat(controllerEpoch()).isEqualTo(2_003);
+    }
+
+    @Test
+    void shouldAnnounceABrokerThatAPushOfTheBackupsStateCallsEmptied() {
+        SortedSet<Integer> returned = new TreeSet<>(List.of(4));
+        disk = disk.merge(new ClusterMark(0, 0, 0, 0, returned));
+        restart();
+        tree.delete(0, RestoreNodes.mark(1), ZkSession.ANY_VERSION);
+
+        detector.applied(new ClusterUpdate(true, new TreeMap<>(), 2, List.of(), List.of(), BrokerPolicy.NONE.withEmptied(returned)), 3);
+        pass(Duration.ofSeconds(1));
+
+        assertThat(RestoreNodes.decode("", tree.get(RestoreNodes.RESTORED).value()).orThrow().brokers()).containsExactly(4);
     }
 
     private int controllerEpoch() {
