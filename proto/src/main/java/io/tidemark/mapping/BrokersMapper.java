@@ -56,6 +56,8 @@ public final class BrokersMapper {
                     .setProcessNonce(broker.processNonce())
                     .setReplicas(broker.replicas())
                     .setUnresponsive(broker.unresponsive())
+                    .setSlow(broker.slow())
+                    .setExcluded(broker.excluded())
                     .setOutOfSync(broker.outOfSync())
                     .setLeaders(broker.leaders());
             wire.getNodeBuilder()
@@ -181,6 +183,8 @@ public final class BrokersMapper {
                 wire.getOutOfSync(),
                 wire.getLeaders(),
                 wire.getPinnedList().stream().map(AdminMapper::fromWire).toList(),
-                wire.getUnresponsive());
+                wire.getUnresponsive(),
+                wire.getSlow(),
+                wire.getExcluded());
     }
 }

@@ -11,6 +11,8 @@ import java.util.List;
  * @param leaders partitions that it leads
  * @param pinned those of them that no broker without a drain could take over now; the first {@value #MAX_PINNED}
  * @param unresponsive why it cannot serve though it is registered, as a phrase that follows "broker N"; empty if it can
+ * @param slow why it is demoted as slow, as such a phrase; empty if it is not
+ * @param excluded those of its replicas out of sync that their leaders keep out because it is slow
  */
 public record BrokerStatus(
         int id,
@@ -24,7 +26,9 @@ public record BrokerStatus(
         int outOfSync,
         int leaders,
         List<TopicPartition> pinned,
-        String unresponsive) {
+        String unresponsive,
+        String slow,
+        int excluded) {
     /** Bounds the size of an answer. */
     public static final int MAX_PINNED = 100;
 
@@ -37,6 +41,23 @@ public record BrokerStatus(
         UNREGISTERED,
         DOWN,
         REMOVED
+    }
+
+    /** Of a broker that is not slow. */
+    public BrokerStatus(
+            int id,
+            State state,
+            boolean drained,
+            Endpoint client,
+            String rack,
+            long brokerEpoch,
+            long processNonce,
+            int replicas,
+            int outOfSync,
+            int leaders,
+            List<TopicPartition> pinned,
+            String unresponsive) {
+        this(id, state, drained, client, rack, brokerEpoch, processNonce, replicas, outOfSync, leaders, pinned, unresponsive, "", 0);
     }
 
     /** Of a broker that is not known to be unresponsive. */

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param policy complete in every update
  * @param format the cluster's {@link StorageFormat}, in every update
  * @param links by name; complete in every update
+ * @param excluded the slow broker that leaders keep out of in-sync sets, or {@link #NO_BROKER}; in every update
  */
 public record ClusterUpdate(
         boolean full,
@@ -27,12 +28,29 @@ public record ClusterUpdate(
         List<DeletedTopic> deletedTopics,
         BrokerPolicy policy,
         int format,
-        SortedMap<String, MirrorLink> links) {
+        SortedMap<String, MirrorLink> links,
+        int excluded) {
+    /** The value of {@link #excluded} while no broker is. */
+    public static final int NO_BROKER = -1;
+
     public ClusterUpdate {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>(brokers));
         topics = List.copyOf(topics);
         deletedTopics = List.copyOf(deletedTopics);
         links = Collections.unmodifiableSortedMap(new TreeMap<>(links));
+    }
+
+    /** Of a cluster without a slow broker. */
+    public ClusterUpdate(
+            boolean full,
+            SortedMap<Integer, BrokerRegistration> brokers,
+            int controllerId,
+            List<TopicState> topics,
+            List<DeletedTopic> deletedTopics,
+            BrokerPolicy policy,
+            int format,
+            SortedMap<String, MirrorLink> links) {
+        this(full, brokers, controllerId, topics, deletedTopics, policy, format, links, NO_BROKER);
     }
 
     /** Of a cluster without links. */

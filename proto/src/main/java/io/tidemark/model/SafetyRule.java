@@ -216,6 +216,12 @@ public enum SafetyRule {
     UNRESPONSIVE_LEADER_REPLACED("I24", "leader that cannot serve stays"),
 
     /**
+     * A slow follower stays in an in-sync set that would otherwise have fewer than two members, or fewer than min ISR. Without it
+     * records are acknowledged with one copy, or not at all, though no broker has failed.
+     */
+    SLOW_KEEPS_TWO_COPIES("A10", "slow follower leaves a set that needs it"),
+
+    /**
      * A broker deletes by its wall clock, stores that time and raises epochs to it only if other machines agree with
      * it. Without it a leader whose clock is ahead applies retention early, and its followers adopt its log start.
      */

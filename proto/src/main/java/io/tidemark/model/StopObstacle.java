@@ -18,6 +18,8 @@ public record StopObstacle(Kind kind, String subject, String text) {
         /** The partition would refuse acks=all. */
         UNDER_MIN_ISR,
         /** A reassignment is about to give the partition another leader. */
-        SWITCHING_LEADER
+        SWITCHING_LEADER,
+        /** Another broker is kept out of in-sync sets as slow. Waiting does not help: a drain of the broker to stop brings it back. */
+        BROKER_SLOW
     }
 }

@@ -1,5 +1,8 @@
 package io.tidemark.replication;
 
+import io.tidemark.model.internal.FollowerTimings;
+import io.tidemark.model.internal.Exclusion;
+import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.core.config.CompactionConfig;
 import io.tidemark.core.config.KeepEverything;
 import io.tidemark.core.config.LogConfig;
@@ -130,7 +133,7 @@ public final class ReplicaManager {
             Scheduler scheduler,
             Clock clock) {
         this.local = local;
-        this.settings = settings;
+        this.settings = settings.sharing(new SlowFollowers(clock::monotonicNs));
         this.storage = storage;
         this.others = others;
         this.scheduler = scheduler;
@@ -150,6 +153,11 @@ public final class ReplicaManager {
             commits = Optional.of(
                     new InheritedCommits(files, storage, background, leader -> signal(leader, leader.onLocalForced())));
         }
+    }
+
+    /** The samples of this broker's leaders. Not part of the API. */
+    public FollowerTimings followerTimings() {
+        return settings.slow();
     }
 
     /** Reads the checkpoints, then starts what is periodic. To be called once, before the first update. */
@@ -226,6 +234,7 @@ public final class ReplicaManager {
     /** Takes over what the controller pushed. The push's order and epochs were checked by the caller. */
     public void apply(ClusterUpdate update) {
         others.throttle().apply(update, clock.monotonicNs());
+        boolean exclusionChanged = settings.slow().exclude(Exclusion.of(update.excluded(), update.brokers()));
         delete(update.deletedTopics());
         SortedSet<TopicPartition> named = new TreeSet<>();
         for (TopicState topic : update.topics()) {
@@ -254,6 +263,9 @@ public final class ReplicaManager {
         }
         following.connect(update.brokers());
         releaseGone(update);
+        if (exclusionChanged) {
+            partitions().forEach(each -> signal(each, each.checkIsr(clock.monotonicNs())));
+        }
         others.live().are(new TreeSet<>(update.brokers().keySet()));
         if (controllerId != update.controllerId()) {
             controllerId = update.controllerId();

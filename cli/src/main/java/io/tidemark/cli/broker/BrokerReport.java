@@ -55,7 +55,7 @@ public final class BrokerReport {
     }
 
     static String state(BrokerStatus broker) {
-        return Output.word(broker.state()) + (broker.drained() ? ",drained" : "");
+        return Output.word(broker.state()) + (broker.drained() ? ",drained" : "") + (broker.slow().isEmpty() ? "" : ",slow");
     }
 
     static String pinned(BrokerStatus broker) {

@@ -1,5 +1,7 @@
 package io.tidemark.cli.broker;
 
+import java.util.function.Predicate;
+import io.tidemark.model.StopObstacle;
 import io.tidemark.cli.broker.RestartJournal.Mark;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
@@ -42,9 +44,14 @@ final class RollingRestart {
         this.output = output;
     }
 
-    /** The first reason not to stop the broker now. */
+    /** The first reason not to begin the broker's turn now. A slow broker is none, since the drain brings it back. */
     static Optional<String> obstacle(BrokerSession session, int brokerId) {
+        return obstacle(session, brokerId, each -> each.kind() != StopObstacle.Kind.BROKER_SLOW);
+    }
+
+    private static Optional<String> obstacle(BrokerSession session, int brokerId, Predicate<StopObstacle> counts) {
         return session.obstacles(List.of(brokerId)).stream()
+                .filter(counts)
                 .findFirst()
                 .map(first -> "broker " + brokerId + " cannot be stopped: " + first.text());
     }
@@ -59,7 +66,11 @@ final class RollingRestart {
             relieve(brokerId);
         }
         // Asked again, since time has passed; and of two runs that began at once, each now sees the other's drain.
-        session.await(pace.limit(), () -> obstacle(session, brokerId));
+        session.await(
+                pace.limit(),
+                () -> found.state() == BrokerStatus.State.LIVE
+                        ? obstacle(session, brokerId, each -> true)
+                        : obstacle(session, brokerId));
         output.progress("broker " + brokerId + ": " + step.command());
         // Read last: a process that came during the waits must not pass for the one that the command starts.
         BrokerStatus before = session.broker(brokerId);
@@ -129,7 +140,7 @@ final class RollingRestart {
         if (broker.state() != BrokerStatus.State.LIVE) {
             return Optional.of("broker " + broker.id() + " is " + Output.word(broker.state()));
         }
-        return broker.outOfSync() == 0
+        return broker.outOfSync() == broker.excluded()
                 ? Optional.empty()
                 : Optional.of("broker " + broker.id() + " has " + broker.outOfSync() + " of its replicas out of sync");
     }

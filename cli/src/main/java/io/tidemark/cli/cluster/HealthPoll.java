@@ -40,10 +40,11 @@ public final class HealthPoll {
         SortedMap<Integer, List<Finding>> findings = new TreeMap<>();
         reported.forEach((id, response) -> findings.put(id, response.join()));
         ClusterHealth health = judge(any, asked, patience).withFindings(findings);
-        return controllerAnswers.join()
-                ? health.withUnresponsive(
-                        described.exceptionally(refusal -> List.of()).join())
-                : health.withSilentController();
+        if (!controllerAnswers.join()) {
+            return health.withSilentController();
+        }
+        List<BrokerStatus> known = described.exceptionally(refusal -> List.of()).join();
+        return health.withUnresponsive(known).withSlow(known);
     }
 
     /** What {@link #ask} tells a caller without DESCRIBE on the cluster, but without the requests that would be refused and audited. */

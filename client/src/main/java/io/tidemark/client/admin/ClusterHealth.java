@@ -138,6 +138,8 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         OFFSET_BEYOND_END,
         /** A warning: a replica has batches that cannot be read. */
         LOG_CORRUPT,
+        /** A warning: a broker is demoted as slow, so the partitions that can spare it have one copy fewer in sync. */
+        BROKER_SLOW,
         /** A warning: retention and compaction are paused, as after a restore of ZooKeeper. */
         CLEANUP_PAUSED,
         /** Retention and compaction have been paused for more than a day. */
@@ -178,6 +180,20 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         }
         all.sort((one, other) -> one.kind().compareTo(other.kind()));
         return new ClusterHealth(members, all, warnings);
+    }
+
+    /** Returns a copy with a warning for a slow broker, in place of the problems of the partitions that leave it out on purpose. */
+    public ClusterHealth withSlow(List<BrokerStatus> brokers) {
+        List<Problem> all = new ArrayList<>(problems);
+        List<Problem> warned = new ArrayList<>(warnings);
+        for (BrokerStatus broker : brokers) {
+            if (!broker.slow().isEmpty()) {
+                Set<String> excused = SlowBrokerHealth.excused(broker, newestMetadata().orElse(Metadata.NONE));
+                all.removeIf(problem -> problem.kind() == Kind.UNDER_REPLICATED && excused.contains(problem.subject()));
+                warned.add(SlowBrokerHealth.warning(broker));
+            }
+        }
+        return new ClusterHealth(members, all, warned);
     }
 
     /** Returns a copy with the brokers' own findings, given by broker id. */

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.internal.Exclusion;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStatus.State;
@@ -17,17 +18,20 @@ import java.util.TreeMap;
 /** What each broker holds and leads at one moment of a decision, counted in one pass over the partitions. */
 final class BrokerCensus {
     private final BrokerView view;
+    private final Exclusion exclusion;
     private final SortedMap<Integer, Tally> tallies = new TreeMap<>();
 
     private static final class Tally {
         private int replicas;
         private int outOfSync;
+        private int excluded;
         private int leaders;
         private final List<TopicPartition> pinned = new ArrayList<>();
     }
 
     BrokerCensus(ClusterDraft draft) {
         view = draft.view();
+        exclusion = SlowDemotion.exclusion(view);
         draft.forEachPartition(this::count);
     }
 
@@ -66,7 +70,9 @@ final class BrokerCensus {
                 tally.pinned,
                 view.isUnresponsive(brokerId)
                         ? view.impairment(brokerId).orElseThrow().reason()
-                        : "");
+                        : "",
+                view.isSlow(brokerId) ? view.impairment(brokerId).orElseThrow().reason() : "",
+                tally.excluded);
     }
 
     private void count(PartitionState partition) {
@@ -76,6 +82,9 @@ final class BrokerCensus {
 
                 tally(replica).outOfSync++;
             }
+        }
+        if (SlowDemotion.keepsOut(exclusion, partition)) {
+            tally(exclusion.brokerId()).excluded++;
         }
         if (partition.hasLeader()) {
             Tally leader = tally(partition.leader());

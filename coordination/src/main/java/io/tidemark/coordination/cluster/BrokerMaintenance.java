@@ -43,8 +43,12 @@ final class BrokerMaintenance {
         BrokerView view = draft.view();
         if (view.isDrained(partition.leader())
                 && new LeaderElection(view).relief(partition, partition.isr()).isPresent()) {
-            draft.command(new Command.StartTimer(Command.TimerKey.drain(), DRAIN_DELAY, new ClusterEvent.DrainDue()));
+            relieveSoon(draft);
         }
+    }
+
+    static void relieveSoon(ClusterDraft draft) {
+        draft.command(new Command.StartTimer(Command.TimerKey.drain(), DRAIN_DELAY, new ClusterEvent.DrainDue()));
     }
 
     /** Brings the partitions into line with the policy. */

@@ -76,6 +76,11 @@ record BrokerView(ClusterState.Brokers brokers, SortedSet<Integer> restarted) {
         return isAt(brokerId, Impairment.Level.UNRESPONSIVE);
     }
 
+    /** Whether the broker is demoted as slow: see {@link SlowDemotion}. */
+    boolean isSlow(int brokerId) {
+        return isAt(brokerId, Impairment.Level.SLOW);
+    }
+
     /** Whether the broker is neither unresponsive nor suspected of it. */
     boolean responds(int brokerId) {
         return !isUnresponsive(brokerId) && !isAt(brokerId, Impairment.Level.SUSPECT);

@@ -453,10 +453,12 @@ final class ClusterDraft {
         pushes.full.forEach(brokerId -> all.add(new Command.PushFull(brokerId)));
         SortedSet<TopicPartition> partitions = new TreeSet<>(changed.keySet());
         partitions.addAll(pushes.touched);
+        SlowDemotion.onChanged(this, partitions);
         boolean anything = !partitions.isEmpty()
                 || !pushes.deleted.isEmpty()
                 || !reachable.equals(base.reachable())
                 || !stored.equals(base.storedPolicy())
+                || SlowDemotion.excluded(view()) != base.excluded()
                 || !links.equals(base.storedLinks())
                 || !format.equals(base.format());
         if (anything && !pushes.full.equals(reachable.keySet())) {

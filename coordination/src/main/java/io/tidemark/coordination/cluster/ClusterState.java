@@ -237,6 +237,11 @@ public final class ClusterState {
         return new ClusterState(controllerEpoch, brokers, catalog, progress, stored);
     }
 
+    /** {@link SlowDemotion#excluded}. */
+    int excluded() {
+        return SlowDemotion.excluded(new BrokerView(brokers, new TreeSet<>()));
+    }
+
     /** Ids of the brokers that ever registered and were not removed; a copy. */
     public SortedSet<Integer> knownBrokers() {
         return new BrokerView(brokers, new TreeSet<>()).known();

@@ -29,7 +29,8 @@ public final class ClusterUpdates {
                         .toList(),
                 state.policy(),
                 state.format().format(),
-                state.links());
+                state.links(),
+                state.excluded());
     }
 
     /**
@@ -57,6 +58,7 @@ public final class ClusterUpdates {
                 deletions,
                 state.policy(),
                 state.format().format(),
-                state.links());
+                state.links(),
+                state.excluded());
     }
 }

@@ -14,6 +14,8 @@ public record Impairment(long processNonce, Level level, String reason) {
         /** It has only just been reported. It may not evict healthy followers, since one of them may have to take over. */
         SUSPECT,
         /** It cannot serve: it also loses its leaderships and its places in in-sync sets. */
-        UNRESPONSIVE
+        UNRESPONSIVE,
+        /** It serves, but delays acknowledgements. It hands over its leaderships, and leaders do without it where they can. */
+        SLOW
     }
 }

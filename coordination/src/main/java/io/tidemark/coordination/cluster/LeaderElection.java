@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * Chooses a new leader for a partition from its recorded state. The first rule that applies decides. Within a rule,
  * replicas rank in assignment order, with drained and impaired brokers last, and just before them those that lack a tiered
- * partition's store.
+ * partition's store. A slow broker still serves, so it ranks before all of these.
  *
  * <ol>
  *   <li>A live member of the ISR with a valid entry.
@@ -79,21 +79,26 @@ final class LeaderElection {
                 .min(Comparator.comparing(Member::brokerId, byPreference(partition)));
     }
 
-    /** The successor if the leader were drained: another electable member that is neither drained nor impaired. */
+    /** The successor if the leader were drained: another electable member that is neither drained nor, unless only slow, impaired. */
     Optional<Member> relief(PartitionState partition, List<Member> isr) {
         return preferred(
                 partition,
                 isr.stream()
                         .filter(member -> member.brokerId() != partition.leader() && !view.isDrained(member.brokerId()))
-                        .filter(member -> view.impairment(member.brokerId()).isEmpty())
+                        .filter(member -> !mayFail(member.brokerId()))
                         .toList());
+    }
+
+    private boolean mayFail(int brokerId) {
+        return view.impairment(brokerId).isPresent() && !view.isSlow(brokerId);
     }
 
     private Comparator<Integer> byPreference(PartitionState partition) {
         return Comparator.<Integer, Boolean>comparing(view::isUnresponsive)
-                .thenComparing(id -> view.impairment(id).isPresent())
+                .thenComparing(this::mayFail)
                 .thenComparing(view::isDrained)
                 .thenComparing(id -> view.lacksStore(partition, id))
+                .thenComparing(view::isSlow)
                 .thenComparingInt(partition.replicas()::indexOf);
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  *   <li>A broker that is shutting down leaves it too, except where it leads and nobody who is left can.
  *   <li>When all members go at once the one stays that can lead now, else the one whose entry is valid, else any; among
  *       equals the leader, else the first assigned.
- *   <li>The leader changes only when it is lost, or shuts down or is drained and another can lead.
+ *   <li>The leader changes only when it is lost, or shuts down or is drained or slow and another can lead.
  *   <li>After that, brokers that cannot serve are demoted ({@link Demotion}).
  * </ul>
  */
@@ -55,14 +55,14 @@ final class Placement {
         }
         boolean stays = names(staying, partition.leader());
         if (stays && !view.isDrained(partition.leader())) {
-            return unmoved(partition, staying);
+            return SlowDemotion.successor(view, partition, staying)
+                    .map(member -> handedOver(partition, member, staying))
+                    .orElseGet(() -> unmoved(partition, staying));
         }
         Optional<Member> successor =
                 stays ? election.relief(partition, staying) : election.preferred(partition, staying);
         if (successor.isPresent()) {
-            return new Outcome(
-                    changes.leader(partition, successor.get().brokerId(), staying),
-                    Optional.of(LeaderElection.Kind.CLEAN));
+            return handedOver(partition, successor.get(), staying);
         }
         return unmoved(
                 partition,
@@ -70,6 +70,11 @@ final class Placement {
                         .filter(member ->
                                 member.brokerId() == partition.leader() || !view.isShuttingDown(member.brokerId()))
                         .toList());
+    }
+
+    private Outcome handedOver(PartitionState partition, Member successor, List<Member> isr) {
+        return new Outcome(
+                changes.leader(partition, successor.brokerId(), isr), Optional.of(LeaderElection.Kind.CLEAN));
     }
 
     private Outcome elect(PartitionState partition, List<Member> isr, LeaderElection.Unclean unclean) {

@@ -28,6 +28,8 @@ final class PreferredLeaders {
         } else if (draft.view().isUnresponsive(request.toBroker())) {
             draft.refuse(
                     request.token(), ErrorCode.INELIGIBLE_REPLICA, "broker " + request.toBroker() + " is unresponsive");
+        } else if (draft.view().isSlow(request.toBroker())) {
+            draft.refuse(request.token(), ErrorCode.INELIGIBLE_REPLICA, "broker " + request.toBroker() + " is slow");
         } else {
             transfer(draft, current, request);
         }

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.internal.Exclusion;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
@@ -44,10 +45,11 @@ final class StopCheck {
             }
         }
         BrokerView view = draft.view();
+        Exclusion exclusion = SlowDemotion.exclusion(view);
         Set<TopicPartition> switching = ReassignmentReport.switchingLeader(draft);
         draft.forEachPartition(partition -> {
             if (!Collections.disjoint(stopping, partition.replicas())) {
-                ofPartition(view, partition, stopping).ifPresent(obstacles::add);
+                ofPartition(view, partition, stopping, exclusion).ifPresent(obstacles::add);
                 if (switching.contains(partition.partition())) {
                     String name = name(partition);
                     obstacles.add(new StopObstacle(
@@ -75,6 +77,13 @@ final class StopCheck {
         if (other.drained()) {
             return obstacle(Kind.BROKER_DRAINED, id, "broker " + id + " is drained");
         }
+        if (other.excluded() > 0 && other.excluded() == other.outOfSync()) {
+            return obstacle(
+                    Kind.BROKER_SLOW,
+                    id,
+                    "broker " + id + " is slow, so " + other.excluded()
+                            + " of its replicas are kept out of sync; they return when the broker to stop is drained");
+        }
         return other.outOfSync() == 0
                 ? Optional.empty()
                 : obstacle(
@@ -84,11 +93,13 @@ final class StopCheck {
     }
 
     private static Optional<StopObstacle> ofPartition(
-            BrokerView view, PartitionState partition, SortedSet<Integer> stopping) {
+            BrokerView view, PartitionState partition, SortedSet<Integer> stopping, Exclusion exclusion) {
         long left = partition.isr().stream()
                 .filter(member -> !stopping.contains(member.brokerId()) && view.isElectable(member))
                 .count();
-        if (left >= partition.effectiveMinIsr()) {
+        // What the slow broker's return would mend is covered by the obstacle about that broker.
+        boolean returns = SlowDemotion.keepsOut(exclusion, partition) && !stopping.contains(exclusion.brokerId());
+        if (left + (returns ? 1 : 0) >= partition.effectiveMinIsr()) {
             return Optional.empty();
         }
         String name = name(partition);

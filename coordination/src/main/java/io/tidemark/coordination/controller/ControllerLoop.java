@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.model.internal.FollowerTimings;
 import io.tidemark.coordination.internal.BrokerVerdicts;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
@@ -59,6 +60,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private SortedMap<Integer, StoreReport> stores = new TreeMap<>();
     private final BrokerVerdicts verdicts = new BrokerVerdicts();
     private volatile @Nullable StoreAccess store;
+    private volatile FollowerTimings timings = threshold -> new TreeMap<>();
     private @Nullable BrokerWatch<BrokerRegistration> brokers;
     private @Nullable DeadBrokers deadBrokers;
     private UnreadableNodes unreadable = new UnreadableNodes();
@@ -133,6 +135,15 @@ public final class ControllerLoop implements ControllerElection.Listener {
     /** Lets the monitor cover the store of tiered topics. Call before {@link #monitorHealth}. Not part of the API. */
     public void monitorStore(StoreAccess access) {
         store = access;
+    }
+
+    /** Lets the monitor report slow followers. Call before {@link #monitorHealth}. Not part of the API. */
+    public void monitorFollowers(FollowerTimings ofLeaders) {
+        timings = ofLeaders;
+    }
+
+    FollowerTimings timings() {
+        return timings;
     }
 
     /** Which brokers this one finds silent or slow, whether or not it is the controller. Not part of the API. */

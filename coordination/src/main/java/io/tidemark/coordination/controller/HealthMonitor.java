@@ -50,6 +50,7 @@ public final class HealthMonitor {
     private final @Nullable StoreAccess store;
     private final StoreTrials trials;
     private final SilentBrokers silent;
+    private final SlowBrokers slow;
     private final SortedMap<Integer, PingHistory> histories = new TreeMap<>();
 
     /** By broker id, the client address at which it last responded. */
@@ -91,6 +92,7 @@ public final class HealthMonitor {
         this.store = controller.store();
         this.trials = new StoreTrials(ports.brokerId());
         this.silent = new SilentBrokers(ports, setup, controller.verdicts(), this::afterSilenceEvaluation);
+        this.slow = new SlowBrokers(controller.timings(), controller.verdicts(), ports.clock()::monotonicNs, round);
     }
 
     void start() {
@@ -181,7 +183,7 @@ public final class HealthMonitor {
         if (store != null && trials.nextRound(store.isSuspect(), storeReports())) {
             store.trial(succeeded -> ports.loop().execute(() -> trials.onTrial(succeeded)));
         }
-        return new HealthReport(findings, trials.report());
+        return new HealthReport(findings, trials.report()).withSlow(slow.observe(brokers));
     }
 
     /** Of the registered brokers that have something to tell. */
@@ -297,7 +299,7 @@ public final class HealthMonitor {
             unresponsive = reasons;
             setup.onUnresponsive().accept(Collections.unmodifiableSortedMap(reasons));
         }
-        controller.impairmentsAre(impairments);
+        controller.impairmentsAre(slow.addTo(impairments, brokers, reports));
     }
 
     private static Impairment graver(Impairment byLong, Impairment byShort) {

@@ -183,6 +183,7 @@ final class PushSession {
                 all,
                 full.policy(),
                 full.format(),
-                full.links());
+                full.links(),
+                full.excluded());
     }
 }

@@ -19,22 +19,25 @@ import java.util.stream.Stream;
  * @param findings by broker id; a healthy broker has no entry
  * @param store not part of the API
  * @param silent by broker id, the nonce of each process that has been silent for the short limit
+ * @param slow by broker id, the nonce of each process that confirms this broker's batches late
  */
 public record HealthReport(
         SortedMap<Integer, Finding> findings,
         StoreReport store,
-        SortedMap<Integer, Long> silent) {
+        SortedMap<Integer, Long> silent,
+        SortedMap<Integer, Long> slow) {
     /** The report of a broker that has no node. */
     public static final HealthReport EMPTY = new HealthReport(new TreeMap<>());
 
     public HealthReport {
         findings = Collections.unmodifiableSortedMap(new TreeMap<>(findings));
         silent = Collections.unmodifiableSortedMap(new TreeMap<>(silent));
+        slow = Collections.unmodifiableSortedMap(new TreeMap<>(slow));
     }
 
-    /** With no silent broker. */
+    /** With no silent or slow broker. */
     public HealthReport(SortedMap<Integer, Finding> findings, StoreReport store) {
-        this(findings, store, new TreeMap<>());
+        this(findings, store, new TreeMap<>(), new TreeMap<>());
     }
 
     /** With nothing to tell about the store. */
@@ -69,7 +72,12 @@ public record HealthReport(
 
     /** A copy with other silent brokers. */
     public HealthReport withSilent(SortedMap<Integer, Long> processes) {
-        return new HealthReport(findings, store, processes);
+        return new HealthReport(findings, store, processes, slow);
+    }
+
+    /** A copy with other slow brokers. */
+    public HealthReport withSlow(SortedMap<Integer, Long> processes) {
+        return new HealthReport(findings, store, silent, processes);
     }
 
     /** The text of the node. */
@@ -87,7 +95,7 @@ public record HealthReport(
                     .addAllWitnessed(store.witnessed())
                     .addAllSuccessors(store.successors());
         }
-        node.putAllSilent(silent);
+        node.putAllSilent(silent).putAllSlow(slow);
         return ZkJson.print(node.build(), ZkCodec.NOTHING_CARRIED);
     }
 
@@ -107,7 +115,8 @@ public record HealthReport(
         return new HealthReport(
                 findings,
                 storeOf(node.getStore()),
-                new TreeMap<>(node.getSilentMap()));
+                new TreeMap<>(node.getSilentMap()),
+                new TreeMap<>(node.getSlowMap()));
     }
 
     private static StoreReport storeOf(StoredStoreReport stored) {

@@ -22,6 +22,7 @@ final class FollowerProgress {
     private boolean confirmed;
     private boolean proposed;
     private boolean joining;
+    private boolean excluded;
     private boolean asksToJoin;
     private boolean refused;
     private int refusalsInARow;
@@ -139,6 +140,19 @@ final class FollowerProgress {
     }
 
     /**
+     * While it is excluded as slow, it neither joins nor is about to. A confirmed or proposed member still holds the high watermark
+     * (I8). Its request to join is kept, so that it returns to an idle partition without another fetch.
+     */
+    void excluded(boolean isExcluded) {
+        excluded = isExcluded;
+        joining &= !isExcluded;
+    }
+
+    boolean excluded() {
+        return excluded;
+    }
+
+    /**
      * Whether the high watermark waits for this follower: a confirmed or proposed member (I8), or a caught-up replica
      * that is about to join. Under steady load the latter would otherwise never reach the high watermark.
      */
@@ -188,6 +202,7 @@ final class FollowerProgress {
      */
     boolean mayJoin(long highWatermark, long epochStartOffset, long nowNs) {
         return asksToJoin
+                && !excluded
                 && proved != null
                 && nowNs - lastFetchNs <= lagTimeMaxNs
                 && IsrRules.mayJoin(proved.offset(), highWatermark, epochStartOffset);
@@ -254,7 +269,7 @@ final class FollowerProgress {
         // A broker that is shutting down is refused but keeps fetching. If the high watermark waited for it after its
         // last fetch, with no pending proposal for the controller to refuse, commits would stall for the whole lag
         // time.
-        joining = mayAsk(nowNs) && !(refused && nowNs - refusedNs < lagTimeMaxNs);
+        joining = !excluded && mayAsk(nowNs) && !(refused && nowNs - refusedNs < lagTimeMaxNs);
     }
 
     /** Whether a fetch now counts as a request to join the ISR. It does not during the pause after a refusal. */

@@ -1,5 +1,7 @@
 package io.tidemark.replication.partition;
 
+import io.tidemark.model.internal.Exclusion;
+import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.BrokerReplicas.FollowerLag;
@@ -43,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  * <p>At most one proposal is pending. Only a state of this leader epoch with a greater partition epoch settles it:
  * each write raises that epoch by one, so such a state proves that the proposal was applied or never will be. Until
  * then its outcome is unknown, and it is resent unchanged.
+ *
+ * <p>A slow follower leaves by a proposal of its own, and is not proposed while its {@link Exclusion} applies to the confirmed
+ * state. The controller applies a proposal to that state or not at all, so the set never falls below min ISR for it, and the
+ * follower never becomes eligible while records are committed without it (A10, I12).
  */
 final class LeaderRole {
     /** The broker default of {@code min.insync.replicas}. */
@@ -55,6 +61,8 @@ final class LeaderRole {
     private final HighWatermark highWatermark;
     private final SortedMap<Integer, FollowerProgress> followers = new TreeMap<>();
     private final DeletionProgress deletions;
+    private final SlowFollowers slow;
+    private final BatchSampler sampler;
 
     /** The followers' log start offsets. The map is replaced, never modified. */
     private SortedMap<Integer, Long> logStarts = new TreeMap<>();
@@ -65,6 +73,13 @@ final class LeaderRole {
     private LongPredicate mayCommit = CommitGate.OPEN;
     private @Nullable IsrProposal proposal;
     private LogOffset counted;
+    private Exclusion exclusion = Exclusion.NONE;
+
+    /** Whether a confirmed member is excluded as slow. */
+    private boolean hasSlowMember;
+
+    /** After a refusal its removal waits for the next check, since each refusal costs a write. */
+    private boolean removalRefused;
 
     /**
      * Starts a leadership. The followers' progress is unknown, and the lag time of ISR members starts now (I6).
@@ -84,6 +99,8 @@ final class LeaderRole {
         this.lagTimeMaxNs = settings.replicaLagTimeMax().toNanos();
         this.rules = settings.rules();
         this.deletions = new DeletionProgress(followers.values(), settings.deletionWaitMax(), rules);
+        this.slow = settings.slow();
+        this.sampler = new BatchSampler(slow, nowNs);
         this.highWatermark = highWatermark;
         this.confirmed = state;
         this.counted = new LogOffset(highWatermark.offset(), highWatermark.position());
@@ -102,6 +119,10 @@ final class LeaderRole {
     /** Adds a condition on each offset to which the high watermark is about to rise. */
     void commitOnlyIf(LongPredicate condition) {
         mayCommit = condition;
+    }
+
+    BatchSampler sampler() {
+        return sampler;
     }
 
     /** The pending proposal, if any. */
@@ -194,6 +215,7 @@ final class LeaderRole {
             gatherLogStarts();
         }
         progress.onFetch(at, now.end().offset(), now.timeNs());
+        sampler.onFetch(follower.brokerId(), at.offset(), now.timeNs());
         return movedOrGrown(now);
     }
 
@@ -263,9 +285,13 @@ final class LeaderRole {
 
     /**
      * Periodic ISR check: proposes to remove lagging members (I22), or else to add followers whose proposal had to
-     * wait.
+     * wait. Also called when the exclusion has changed.
      */
     Advance checkIsr(LeaderNow now) {
+        removalRefused = false;
+        if (!exclusion.equals(slow.exclusion())) {
+            exclude();
+        }
         boolean wasOpen = gateOpen();
         followers.values().forEach(follower -> follower.onCheck(now.timeNs(), deletions.maxWaitNs()));
         boolean shrinks = proposal == null && anyFollower(follower -> follower.lags(now.timeNs()));
@@ -299,6 +325,7 @@ final class LeaderRole {
                 () -> "a leader in " + confirmed + " cannot adopt " + newer);
         boolean wasOpen = gateOpen();
         if (proposal != null && newer.isr().equals(confirmed.isr())) {
+            removalRefused |= anyFollower(follower -> follower.confirmed() && !follower.proposed());
             followers.values().stream()
                     .filter(follower -> follower.proposed() && !follower.confirmed())
                     .forEach(follower -> follower.onRefused(now.timeNs()));
@@ -360,17 +387,41 @@ final class LeaderRole {
         }
         gatherLogStarts();
         gatherFlushed();
+        exclude();
+    }
+
+    /** Applies the latest exclusion to the confirmed state. */
+    private void exclude() {
+        exclusion = slow.exclusion();
+        boolean applies = exclusion.appliesTo(confirmed) || !rules.keeps(SafetyRule.SLOW_KEEPS_TWO_COPIES);
+        followers.forEach((id, follower) -> follower.excluded(applies && id == exclusion.brokerId()));
+        hasSlowMember = anyFollower(follower -> follower.confirmed() && follower.excluded());
+        // A replica that catches up is always late.
+        sampler.compare(followers.values().stream()
+                .filter(follower -> follower.confirmed() || follower.excluded())
+                .toList());
+    }
+
+    /** The members that stay must have shown that they follow this leader. */
+    private boolean mayRemoveSlowMember(long nowNs) {
+        return hasSlowMember
+                && !removalRefused
+                && !anyFollower(follower -> follower.confirmed()
+                        && !follower.excluded()
+                        && (follower.proved() == null || follower.lags(nowNs)));
     }
 
     /**
-     * Proposes the followers that may join, unless a proposal is pending. Then advances the high watermark, which waits
-     * for them.
+     * Proposes the followers that may join, or else the removal of a slow member, unless a proposal is pending. Then
+     * advances the high watermark, which waits for them.
      */
     private Advance movedOrGrown(LeaderNow now) {
         boolean wasOpen = gateOpen();
         IsrProposal made = null;
         if (proposal == null && anyFollower(follower -> mayJoin(follower, now))) {
             made = propose(follower -> follower.confirmed() || mayJoin(follower, now), now.brokerEpoch());
+        } else if (proposal == null && mayRemoveSlowMember(now.timeNs())) {
+            made = propose(follower -> follower.confirmed() && !follower.excluded(), now.brokerEpoch());
         }
         return moved(wasOpen, now.counted(), made);
     }

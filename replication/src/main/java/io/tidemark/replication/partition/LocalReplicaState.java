@@ -256,7 +256,11 @@ final class LocalReplicaState {
     }
 
     Advance onLocalEnd() {
-        return leader == null ? unmoved() : leader.onLocalEnd(countedEnd());
+        if (leader == null) {
+            return unmoved();
+        }
+        leader.sampler().onAppended(log.end().offset());
+        return leader.onLocalEnd(countedEnd());
     }
 
     /** {@link DeletionProgress#awayTooLong} as of a leader's last check. May be called without the lock. */

@@ -1,5 +1,6 @@
 package io.tidemark.replication.partition;
 
+import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
@@ -19,6 +20,7 @@ import java.time.Duration;
  * @param keyCompareInterval between two comparisons of a compacted partition's replicas; zero for none ({@code
  *     log.cleaner.compare.interval.ms})
  * @param durable follows from {@code transaction.flush.mode}. Not part of the API
+ * @param slow shared by the broker's leaders. Not part of the API
  */
 public record ReplicaSettings(
         Duration replicaLagTimeMax,
@@ -27,7 +29,8 @@ public record ReplicaSettings(
         SafetyRules rules,
         Duration deletionWaitMax,
         Duration keyCompareInterval,
-        DurableBatches durable) {
+        DurableBatches durable,
+        SlowFollowers slow) {
     /** The defaults that operators know. */
     public static final ReplicaSettings DEFAULTS =
             new ReplicaSettings(Duration.ofSeconds(30), TruncationMode.LEADER_EPOCH, FlushMode.ASYNC);
@@ -36,6 +39,18 @@ public record ReplicaSettings(
         if (replicaLagTimeMax.isNegative() || replicaLagTimeMax.isZero()) {
             throw new IllegalArgumentException("replica.lag.time.max.ms must be positive: " + replicaLagTimeMax);
         }
+    }
+
+    /** No follower is timed or excluded. */
+    public ReplicaSettings(
+            Duration replicaLagTimeMax,
+            TruncationMode truncation,
+            FlushMode flushMode,
+            SafetyRules rules,
+            Duration deletionWaitMax,
+            Duration keyCompareInterval,
+            DurableBatches durable) {
+        this(replicaLagTimeMax, truncation, flushMode, rules, deletionWaitMax, keyCompareInterval, durable, SlowFollowers.UNUSED);
     }
 
     /** The flush mode holds for all batches. */
@@ -63,7 +78,13 @@ public record ReplicaSettings(
     /** The same under other rules. */
     public ReplicaSettings withRules(SafetyRules kept) {
         return new ReplicaSettings(
-                replicaLagTimeMax, truncation, flushMode, kept, deletionWaitMax, keyCompareInterval, durable);
+                replicaLagTimeMax, truncation, flushMode, kept, deletionWaitMax, keyCompareInterval, durable, slow);
+    }
+
+    /** The same for the leaders of one broker. Not part of the API. */
+    public ReplicaSettings sharing(SlowFollowers shared) {
+        return new ReplicaSettings(
+                replicaLagTimeMax, truncation, flushMode, rules, deletionWaitMax, keyCompareInterval, durable, shared);
     }
 
     /** Whether a replica counts with its forced end, and a follower forces before its next fetch. */

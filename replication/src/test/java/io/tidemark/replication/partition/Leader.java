@@ -1,5 +1,6 @@
 package io.tidemark.replication.partition;
 
+import io.tidemark.replication.internal.SlowFollowers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.FlushMode;
@@ -19,6 +20,7 @@ final class Leader {
     final LeaderRole role;
     long endOffset;
     long timeNs = 1_000 * SECOND;
+    final SlowFollowers slow = new SlowFollowers(() -> timeNs);
 
     Leader(PartitionState state, long highWatermark, long endOffset) {
         this(state, highWatermark, endOffset, SafetyRules.ALL);
@@ -29,7 +31,7 @@ final class Leader {
         this.highWatermark.locate(highWatermark * 10);
         this.endOffset = endOffset;
         ReplicaSettings settings = new ReplicaSettings(LAG, TruncationMode.LEADER_EPOCH, FlushMode.ASYNC, rules);
-        this.role = new LeaderRole(state, end(), this.highWatermark, settings, timeNs);
+        this.role = new LeaderRole(state, end(), this.highWatermark, settings.sharing(slow), timeNs);
         this.role.onLocalEnd(end());
     }
 
@@ -43,6 +45,7 @@ final class Leader {
 
     Advance appendTo(long offset) {
         endOffset = offset;
+        role.sampler().onAppended(offset);
         return role.onLocalEnd(end());
     }
 

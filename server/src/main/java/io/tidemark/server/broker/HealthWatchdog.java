@@ -64,6 +64,7 @@ public final class HealthWatchdog {
         EventLoops.Loop checks = environment.loops().open("tidemark-watchdog");
         EventLoops.Loop stepDowns = environment.loops().open("step-down");
         watchdog.start(checks, timeout, readiness::stalled);
+        controller.monitorFollowers(replicas.replicas().followerTimings());
         controller.monitorHealth(new HealthMonitor.Setup(
                 timeout, pinger, watchdog, new LedReplicas(replicas, stepDowns), reasons -> {
                     unresponsiveBrokers = reasons.size();

@@ -69,7 +69,8 @@ public final class RefusedLeaderships {
                             List.of(),
                             update.policy(),
                             update.format(),
-                            update.links()),
+                            update.links(),
+                            update.excluded()),
                     metadata.view().controllerEpoch());
         }
         return refused.size();

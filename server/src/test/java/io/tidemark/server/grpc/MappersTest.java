@@ -93,7 +93,9 @@ final class MappersTest {
                 List.of(new TopicState("orders", TOPIC_ID, configs, partitions)),
                 List.of(new ClusterUpdate.DeletedTopic("old", new TopicId(1, 2))),
                 BrokerPolicy.NONE,
-                2);
+                2,
+                new TreeMap<>(),
+                0);
     }
 
     private static BrokerRegistration registration() {

@@ -36,6 +36,9 @@ public final class StateMapper {
                 .setFormat(update.format())
                 .setPolicy(toWire(update.policy()))
                 .setControllerId(update.controllerId());
+        if (update.excluded() != ClusterUpdate.NO_BROKER) {
+            wire.setExcluded(update.excluded());
+        }
         update.brokers().values().forEach(broker -> wire.addBrokers(toWire(broker)));
         update.topics().forEach(topic -> wire.addTopics(toWire(topic)));
         update.links().values().forEach(link -> wire.addLinks(MirrorLinkMapper.toWire(link)));
@@ -65,7 +68,8 @@ public final class StateMapper {
                 deleted,
                 fromWire(wire.getPolicy()),
                 StorageFormat.orFirst(wire.getFormat()),
-                links);
+                links,
+                wire.hasExcluded() ? wire.getExcluded() : ClusterUpdate.NO_BROKER);
     }
 
     public static io.tidemark.wire.internal.v1.PartitionState toWire(PartitionState state) {
