@@ -80,6 +80,7 @@ final class SearchSpaces {
             case DOUBT_ENDS_TERM ->
                 PLAIN.only(ZOOKEEPER, OPERATOR).inOrder("zk-lose-reply controller", "transfer", "transfer");
             case UNRESPONSIVE_LEADER_REPLACED -> PLAIN.steps(1).having("at 150ms (isolate|unreachable) leader");
+            case SLOW_KEEPS_TWO_COPIES -> PLAIN.steps(1).having("slow 10ms", "at 0ms min-isr");
             case CLOCK_IS_CHECKED -> PLAIN.having("wrong-clock");
             default -> PLAIN;
         };

@@ -123,8 +123,9 @@ public final class FaultMix {
         SimPlan monitored = mix.families().containsAll(UnresponsiveMix.FAMILIES)
                 ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
                 : restoring;
-        SimPlan damaged = DamageMix.over(monitored, mix, chance.fork("damage"));
-        return MirrorMix.isDrawn(mix, chance.fork("mirrored"))
+        SimPlan slowed = SlowBrokerMix.over(monitored, mix, chance.fork("slow broker"));
+        SimPlan damaged = DamageMix.over(slowed, mix, chance.fork("damage"));
+        return MirrorMix.isDrawn(mix, chance.fork("mirrored")) && !SlowBrokerMix.isIn(damaged)
                 ? withMirror(damaged, mix, chance)
                 : withWorkloads(UncleanMix.over(damaged, mix, chance.fork("unclean")), mix, chance);
     }

@@ -20,7 +20,7 @@ final class QuotaMix {
     private QuotaMix() {}
 
     static SimPlan over(SimPlan plan, Mix mix, SeededRandomness random) {
-        if (!mix.families().contains(FaultFamily.OPERATOR) || !random.oneIn(ONE_IN)) {
+        if (!mix.families().contains(FaultFamily.OPERATOR) || SlowBrokerMix.isIn(plan) || !random.oneIn(ONE_IN)) {
             return plan;
         }
         int lengthMs = (int) plan.lengthMs();

@@ -97,6 +97,7 @@ public final class SimRun {
         if (hasWrongClock(plan)) {
             world.afterEach(new ClockCheck(cluster, topics)::afterEvent);
         }
+        SlowBrokerCheck.watch(cluster, plan);
     }
 
     /** Puts the brokers into the plan's racks. */
@@ -175,6 +176,10 @@ public final class SimRun {
             return new RunResult.Clean(counts(judged()), world.digest());
         }
         return notJudged(whyOperatorIsNeeded().orElseThrow());
+    }
+
+    SimCluster cluster() {
+        return cluster;
     }
 
     private RunResult notJudged(Excuse reason) {
