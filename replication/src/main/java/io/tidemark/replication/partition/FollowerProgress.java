@@ -179,6 +179,8 @@ final class FollowerProgress {
         boolean staysOutside = isAssigned && !isMember && !confirmed;
         joining &= staysOutside;
         asksToJoin &= staysOutside;
+        // One that leaves only for being slow may be needed again before it next names an idle partition.
+        asksToJoin |= excluded && confirmed && isAssigned && !isMember;
         proposed = false;
         assigned = isAssigned;
         confirmed = isMember;
@@ -198,7 +200,8 @@ final class FollowerProgress {
 
     /**
      * Whether the follower may be proposed for the ISR: its log is long enough, it fetched recently, and it has fetched
-     * since it left the ISR or was refused. So a dead replica is never proposed just because time has passed.
+     * since it was refused or left the ISR, unless it left as slow. So a dead replica is never proposed just because
+     * time has passed.
      */
     boolean mayJoin(long highWatermark, long epochStartOffset, long nowNs) {
         return asksToJoin

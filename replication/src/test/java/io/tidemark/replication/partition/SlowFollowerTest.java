@@ -98,6 +98,7 @@ final class SlowFollowerTest {
     @Test
     void shouldNotWaitForItAfterTheExclusionUntilItFetchesAgain() {
         removeSlowOne();
+        leader.fetch(SLOW, 10);
         leader.appendTo(11);
         leader.fetch(FAST, 11);
 
@@ -146,7 +147,6 @@ final class SlowFollowerTest {
     private void removeSlowOne() {
         exclude("", "", "");
         leader.adopt(LED.at(2, 1, 2));
-        leader.fetch(SLOW, 10);
     }
 
     private Advance exclude(String... racks) {

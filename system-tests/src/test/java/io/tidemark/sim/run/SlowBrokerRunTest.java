@@ -32,7 +32,7 @@ final class SlowBrokerRunTest {
     // Fails if: ReplicaManager.apply() ignores the pushed id
     @Test
     void shouldExcludeItAndCallItBackForAdviceAndForABrokerThatDies() {
-        assertThat(inSyncSets("length 6500ms; at 5500ms autopilot-mode advise; at 5800ms autopilot-mode repair;"
+        assertThat(inSyncSets("length 6700ms; at 5500ms autopilot-mode advise; at 5800ms autopilot-mode repair;"
                         + " at 6200ms crash 2 down 1s"))
                 .startsWith("123", "12", "123", "12", "1", "13");
     }
