@@ -8,6 +8,9 @@ import java.util.function.BiPredicate;
 
 /** Hands a hot broker's busiest leaderships to their quietest followers. The draft's weights are the bytes that leaders send. */
 final class LeaderShedding {
+    /** A leadership with less than this share of its broker's mean one is not worth a change. */
+    private static final double NEGLIGIBLE = 0.05;
+
     private final Draft draft;
     private final TrafficTally sent;
 
@@ -27,7 +30,7 @@ final class LeaderShedding {
                 return;
             }
             Rate rate = sent.of(entry);
-            if (entry.isLedBy(from) && sent.matters(rate, from, from.leaders) && draft.isSettled(entry)) {
+            if (entry.isLedBy(from) && sent.weight(rate, from, from.leaders) > NEGLIGIBLE && draft.isSettled(entry)) {
                 entry.target.stream()
                         .map(draft::load)
                         .filter(to -> to.isReady && takes.test(to, rate) && sent.helps(rate, Rate.ZERO, from, to))

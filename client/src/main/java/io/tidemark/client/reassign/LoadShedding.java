@@ -17,6 +17,9 @@ import java.util.function.BiPredicate;
 final class LoadShedding {
     private static final String REASON = "balance bytes received";
 
+    /** An exchange that gains less than this share of the hot broker's mean replica is not worth two copies. */
+    private static final double NEGLIGIBLE = 0.2;
+
     private final Draft draft;
     private final TrafficShifts shifts;
     private final TrafficTally received;
@@ -52,19 +55,24 @@ final class LoadShedding {
             Rate rate = received.of(busy);
             if (draft.movesLeft() < 2
                     || received.isEvenWith(from, Rate.ZERO)
-                    || !received.matters(rate, from, from.replicas.size())) {
+                    || !matters(rate)) {
                 return;
             }
             partners.stream()
                     .filter(partner -> shifts.mayShift(busy, from, partner.load()))
                     .filter(partner -> {
                         Rate back = received.of(partner.offers().element());
-                        return takes.test(partner.load(), rate.minus(back))
+                        return matters(rate.minus(back))
+                                && takes.test(partner.load(), rate.minus(back))
                                 && received.helps(rate, back, from, partner.load());
                     })
                     .findFirst()
                     .ifPresent(partner -> exchange(busy, partner));
         }
+    }
+
+    private boolean matters(Rate gain) {
+        return received.weight(gain, from, from.replicas.size()) > NEGLIGIBLE;
     }
 
     private void exchange(Entry busy, Partner partner) {

@@ -10,9 +10,6 @@ import java.util.Map;
 
 /** Each broker's traffic in one direction, after the moves of a draft. */
 final class TrafficTally {
-    /** A partition with less than this share of the mean of its broker's partitions is not worth a move. */
-    private static final double NEGLIGIBLE = 0.05;
-
     private final Traffic traffic;
     private final Map<Integer, Rate> rates;
     private final Rate hot;
@@ -41,9 +38,9 @@ final class TrafficTally {
         return of(load).plus(more).isWithin(even);
     }
 
-    /** Whether it matters for a broker whose traffic comes from so many partitions. */
-    boolean matters(Rate rate, Load load, int partitions) {
-        return rate.daily() > NEGLIGIBLE * of(load).daily() / Math.max(1, partitions);
+    /** The rate as a multiple of the mean of a broker whose traffic comes from so many partitions. */
+    double weight(Rate rate, Load load, int partitions) {
+        return rate.daily() * partitions / Math.max(1, of(load).daily());
     }
 
     /** Whether giving one rate and taking another back narrows the gap by both means. */

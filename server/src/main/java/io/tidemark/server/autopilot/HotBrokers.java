@@ -38,7 +38,7 @@ final class HotBrokers {
         Rate limit = traffic.hot();
         List<Integer> hot = traffic.brokers().keySet().stream().filter(id -> traffic.of(id).isAbove(limit)).toList();
         streaks.update(hot, reading.nanos());
-        if (!means.coversADay(settings)) {
+        if (!means.coversADay()) {
             String day = AdviceParts.time(settings.scaled(TrafficMeans.DAY));
             return AdviceParts.watching(reading, describe(hot, traffic, ", but traffic is measured for " + day + " first"));
         }
@@ -55,9 +55,9 @@ final class HotBrokers {
     }
 
     /** Whether none of the brokers is above the day's mean any more. A new controller cannot tell. */
-    boolean haveCooled(Reading reading, Traffic traffic, Stream<Integer> brokers) {
+    boolean haveCooled(Traffic traffic, Stream<Integer> brokers) {
         double mean = traffic.mean().daily();
-        return means.coversADay(reading.view().settings())
+        return means.coversADay()
                 && brokers.allMatch(id -> traffic.brokers().containsKey(id) && traffic.of(id).daily() <= mean);
     }
 

@@ -32,7 +32,7 @@ final class LeadersPlanner implements DutyPlanner {
 
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
-        boolean cooled = hot.haveCooled(reading, means.sent(), MoveLimits.open(running).map(move -> move.from().get(0)));
+        boolean cooled = hot.haveCooled(means.sent(), MoveLimits.open(running).map(move -> move.from().get(0)));
         return limits.obsolete(reading, duty(), running, (move, partition) -> cooled);
     }
 }

@@ -32,7 +32,7 @@ final class LoadPlanner implements DutyPlanner {
 
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
-        boolean cooled = hot.haveCooled(reading, means.received(), MoveLimits.open(running)
+        boolean cooled = hot.haveCooled(means.received(), MoveLimits.open(running)
                 .flatMap(move -> move.removing().stream()));
         return limits.obsolete(reading, duty(), running, (move, partition) -> cooled);
     }

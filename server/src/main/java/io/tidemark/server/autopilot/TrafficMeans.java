@@ -8,6 +8,7 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.AutopilotSettings;
+import io.tidemark.server.autopilot.RateMeans.Interval;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,11 +17,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each partition's traffic, as means that fade over 30 minutes and over 24 hours. A broker's traffic is summed from the partitions
+ * Each partition's traffic, as means over 30 minutes and over 24 hours. A broker's traffic is summed from the partitions
  * that it has now, so a move shows at once. Pure.
  */
 final class TrafficMeans {
-    static final Duration RECENT = Duration.ofMinutes(30);
+    private static final Duration RECENT = Duration.ofMinutes(30);
     static final Duration DAY = Duration.ofHours(24);
 
     /** A longer time between two readings counts as this much. */
@@ -35,26 +36,20 @@ final class TrafficMeans {
     private final Map<TopicPartition, Flow> flows = new HashMap<>();
 
     /** What consumers read from each broker's followers. It does not move with a leadership. */
-    private final Map<Integer, Rate> followerReads = new HashMap<>();
+    private final Map<Integer, RateMeans> followerReads = new HashMap<>();
 
     private @Nullable Reading last;
     private long observedNanos;
+    private double observedSlots;
     private Traffic sent = new Traffic(new TreeMap<>(), partition -> Rate.ZERO, 0);
     private Traffic received = sent;
 
     /** One partition's means. */
     private static final class Flow {
-        private Rate appended = Rate.ZERO;
-        private Rate read = Rate.ZERO;
+        private final RateMeans appended = new RateMeans();
+        private final RateMeans read = new RateMeans();
         private double lastAppended;
-    }
-
-    /** The time between two readings, and its share in each mean. */
-    private record Interval(double seconds, double recentShare, double dailyShare) {
-        Rate update(Rate mean, long bytes) {
-            double rate = bytes / seconds;
-            return mean.plus(new Rate((rate - mean.recent()) * recentShare, (rate - mean.daily()) * dailyShare));
-        }
+        private boolean isMeasured;
     }
 
     TrafficMeans(SafetyRules rules) {
@@ -70,8 +65,8 @@ final class TrafficMeans {
     }
 
     /** Whether the readings cover a day. Before that, the long mean cannot tell a hot spot from a daily wave. */
-    boolean coversADay(AutopilotSettings settings) {
-        return observedNanos >= settings.scaled(DAY).toNanos();
+    boolean coversADay() {
+        return observedSlots >= RateMeans.SLOTS;
     }
 
     /** To consumers, followers and the tier. */
@@ -87,19 +82,18 @@ final class TrafficMeans {
     /** The bytes per second that a copy of the partition must keep up with. */
     long inflow(ClusterLayout.Partition partition) {
         Flow flow = flows.get(partition.name());
-        return flow == null ? 0 : Math.round(Math.max(flow.lastAppended, flow.appended.recent()));
+        return flow == null ? 0 : Math.round(Math.max(flow.lastAppended, flow.appended.rate().recent()));
     }
 
     private Interval advance(long nanos, AutopilotSettings settings) {
         long counted = Math.min(nanos, settings.scaled(LONGEST_GAP).toNanos());
         observedNanos += counted;
-        return new Interval(nanos / 1e9, share(counted, settings.scaled(RECENT)), share(counted, settings.scaled(DAY)));
-    }
-
-    /** The time before the first reading has no weight. */
-    private double share(long nanos, Duration fade) {
-        double fadeNanos = (double) fade.toNanos();
-        return StrictMath.expm1(-nanos / fadeNanos) / StrictMath.expm1(-observedNanos / fadeNanos);
+        double from = observedSlots;
+        observedSlots += (double) counted * RateMeans.SLOTS / settings.scaled(DAY).toNanos();
+        // The time before the first reading has no weight.
+        double fadeNanos = (double) settings.scaled(RECENT).toNanos();
+        double share = StrictMath.expm1(-counted / fadeNanos) / StrictMath.expm1(-observedNanos / fadeNanos);
+        return new Interval(nanos / 1e9, share, from, observedSlots);
     }
 
     private void measure(ClusterLayout earlier, ClusterLayout layout, Interval interval) {
@@ -114,15 +108,20 @@ final class TrafficMeans {
                 flows.remove(before.name());
             }
         }
+        for (Flow flow : flows.values()) {
+            if (!flow.isMeasured) {
+                flow.appended.skip(interval);
+                flow.read.skip(interval);
+            }
+            flow.isMeasured = false;
+        }
         followerReads.keySet().retainAll(layout.brokers().keySet());
         for (int id : layout.brokers().keySet()) {
-            followerReads.put(
-                    id,
-                    interval.update(followerReads.getOrDefault(id, Rate.ZERO), readFromFollowers.getOrDefault(id, 0L)));
+            followerReadsOf(id).add(readFromFollowers.getOrDefault(id, 0L), interval);
         }
     }
 
-    /** Only counters of one process in one role compare. Without such a pair the means stay as they are. */
+    /** Only counters of one process in one role compare. */
     private void compare(
             ClusterLayout.Partition before,
             ClusterLayout.Partition now,
@@ -137,8 +136,9 @@ final class TrafficMeans {
             long read = copy.readBytes() - then.readBytes();
             if (broker == now.state().leader() && appended >= 0 && read >= 0) {
                 Flow flow = flows.computeIfAbsent(now.name(), name -> new Flow());
-                flow.appended = interval.update(flow.appended, appended);
-                flow.read = interval.update(flow.read, read);
+                flow.appended.add(appended, interval);
+                flow.read.add(read, interval);
+                flow.isMeasured = true;
                 flow.lastAppended = appended / interval.seconds();
             } else if (copy.role() == BrokerReplicas.Role.FOLLOWER && read > 0) {
                 readFromFollowers.merge(broker, read, Long::sum);
@@ -151,7 +151,7 @@ final class TrafficMeans {
         SortedMap<Integer, Rate> in = new TreeMap<>();
         for (ClusterLayout.Broker broker : reading.layout().brokers().values()) {
             if (broker.availability() == ClusterLayout.Availability.READY) {
-                out.put(broker.id(), followerReads.getOrDefault(broker.id(), Rate.ZERO));
+                out.put(broker.id(), followerReadsOf(broker.id()).rate());
                 in.put(broker.id(), Rate.ZERO);
             }
         }
@@ -170,14 +170,18 @@ final class TrafficMeans {
         received = new Traffic(in, this::appendedTo, floor);
     }
 
+    private RateMeans followerReadsOf(int broker) {
+        return followerReads.computeIfAbsent(broker, id -> new RateMeans());
+    }
+
     private Rate appendedTo(ClusterLayout.Partition partition) {
         Flow flow = flows.get(partition.name());
-        return flow == null ? Rate.ZERO : flow.appended;
+        return flow == null ? Rate.ZERO : flow.appended.rate();
     }
 
     private Rate sentBy(ClusterLayout.Partition partition) {
         Flow flow = flows.get(partition.name());
         int copies = partition.state().replicationFactor() - 1 + (DiskSpace.isTiered(partition) ? 1 : 0);
-        return flow == null ? Rate.ZERO : flow.read.plus(flow.appended.times(copies));
+        return flow == null ? Rate.ZERO : flow.read.rate().plus(flow.appended.rate().times(copies));
     }
 }

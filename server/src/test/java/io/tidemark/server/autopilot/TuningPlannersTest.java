@@ -140,6 +140,7 @@ final class TuningPlannersTest {
         ModelCluster cluster = withBusyLeader("t", 10);
 
         assertThat(cluster.run(24)).isEmpty();
+        cluster.pass(Duration.ofMinutes(1));
         assertThat(cluster.advise(Duty.LEADERS).reason())
                 .isEqualTo("broker 1 sends 150.0 MB/s against a mean of 50.0 MB/s (in the long run 150.0 MB/s against 50.0 MB/s)");
         assertThat(cluster.run(1)).extracting(moved -> moved.move().to()).containsExactly(List.of(2, 1, 3), List.of(3, 2, 1));
