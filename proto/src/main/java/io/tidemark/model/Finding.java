@@ -72,6 +72,12 @@ public record Finding(Kind kind, String subject, String text) {
         /** Retention and compaction are paused, as after a restore of ZooKeeper. */
         CLEANUP_PAUSED,
         /** Retention and compaction have been paused for more than a day. */
-        CLEANUP_OVERDUE
+        CLEANUP_OVERDUE,
+        /** A repair of the autopilot cannot go on. */
+        AUTOPILOT_STUCK,
+        /** A repair of the autopilot has long been held. */
+        AUTOPILOT_HELD,
+        /** A broker is gone and has no replicas left, but was not removed. */
+        BROKER_GONE
     }
 }

@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.tidemark.architecture.ArchitectureContract;
+import io.tidemark.client.net.Metadata;
 import org.junit.jupiter.api.Test;
 
 /** The broker process: it sees the whole broker, and speaks gRPC at two edges. */
 final class ArchitectureTest extends ArchitectureContract {
     private static final String TIER = "io.tidemark.server.tier..";
     private static final String MIRROR = "io.tidemark.server.mirror..";
+    private static final String AUTOPILOT = "io.tidemark.server.autopilot..";
 
     @Override
     protected String[] visiblePackages() {
@@ -40,7 +42,7 @@ final class ArchitectureTest extends ArchitectureContract {
                         "io.tidemark.server.grpc..",
                         "io.tidemark.server.peer..",
                         "io.tidemark.server.kafka..")
-                .or(named("TierApi", "MirrorApi", "MirrorGroupApi", "MirrorCheckApi", "CutoverApi", "SourceCalls"));
+                .or(named("TierApi", "MirrorApi", "MirrorGroupApi", "MirrorCheckApi", "CutoverApi", "SourceCalls", "AutopilotApi"));
     }
 
     @Override
@@ -56,7 +58,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Test
     void shouldUseTheClientForThePlainApiOnly() {
         check(noClasses()
-                .that(not(resideInAPackage("io.tidemark.server.plain..")))
+                .that(not(resideInAnyPackage("io.tidemark.server.plain..", AUTOPILOT)))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.tidemark.client..")
                         .and(not(resideInAnyPackage("io.tidemark.client.tls..", "io.tidemark.client.net.internal"))))
@@ -64,7 +66,20 @@ final class ArchitectureTest extends ArchitectureContract {
     }
 
     @Test
+    void shouldLetTheAutopilotUseOnlyTheClientsPlanner() {
+        check(noClasses()
+                .that(resideInAPackage(AUTOPILOT))
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.tidemark.client..")
+                        .and(not(resideInAPackage("io.tidemark.client.reassign..")))
+                        .and(not(JavaClass.Predicates.belongToAnyOf(Metadata.class))))
+                .because("it plans as the command line does, but reaches brokers as a peer (docs/decisions/0025)"));
+    }
+
+    @Test
     void shouldDecideWithoutDoing() {
+        checkDeciders(resideInAPackage(AUTOPILOT)
+                .and(not(named("AutopilotFeature", "Autopilot", "AutopilotApi", "AutopilotMeters", "ReplicaSurvey", "Journal"))));
         checkDeciders(named("InSyncCensus", "ElectionReason", "Troubles", "ClockVote"));
     }
 
@@ -77,7 +92,7 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldAssembleABrokerWithoutATransportOrAThread() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..", TIER, MIRROR)
+                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..", TIER, MIRROR, AUTOPILOT)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -97,10 +112,10 @@ final class ArchitectureTest extends ArchitectureContract {
     @Test
     void shouldAssembleABrokerWithoutKnowingItsFeatures() {
         check(noClasses()
-                .that(not(resideInAnyPackage(TIER, MIRROR, "io.tidemark.server.boot..", "io.tidemark.server.grpc..")))
+                .that(not(resideInAnyPackage(TIER, MIRROR, AUTOPILOT, "io.tidemark.server.boot..", "io.tidemark.server.grpc..")))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(TIER, MIRROR)
+                .resideInAnyPackage(TIER, MIRROR, AUTOPILOT)
                 .because(
                         "the process lists the features and serves their calls; the assembly sees only BrokerFeature"));
     }

@@ -87,6 +87,9 @@ public enum MessageKind {
     /** A broker asks another which topics it has logs of. */
     INVENTORY(Way.CALL),
     INVENTORY_ANSWER(Way.ANSWER),
+    /** The autopilot asks a broker for its replicas and disks. */
+    REPLICAS(Way.CALL),
+    REPLICAS_ANSWER(Way.ANSWER),
     /** A request in Kafka's protocol between two clusters, or from a model of Kafka's client. */
     KAFKA(Way.STREAM),
     KAFKA_ANSWER(Way.ANSWER),

@@ -12,6 +12,7 @@ import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.mirror.source.Sources;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.Endpoint;
@@ -76,6 +77,7 @@ final class SimPeers
     private static final Duration TXN_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration OPINION_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration REPLICAS_TIMEOUT = Duration.ofMillis(300);
     private static final Duration FETCH_MARGIN = Duration.ofSeconds(1);
 
     private final ProcessThreads threads;
@@ -414,6 +416,15 @@ final class SimPeers
                     error(answer),
                     answer instanceof Answer.Refused refused ? refused.message() : "no controller responded");
         }
+    }
+
+    @Override
+    public void describeReplicas(BrokerRegistration of, Consumer<Optional<BrokerReplicas>> callback) {
+        SimHost broker = host(of.id());
+        network.<BrokerReplicas>call(
+                route(MessageKind.REPLICAS, of.id(), REPLICAS_TIMEOUT),
+                reply -> reply.accept(broker.running().describeReplicas()),
+                report -> callback.accept(Optional.ofNullable(report)));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.tidemark.sim;
 
-import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.QuotaStore;
@@ -14,6 +13,7 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.ClientQuota;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
@@ -22,6 +22,7 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.BrokerFeature;
@@ -105,6 +106,10 @@ public final class SimProcess {
     /** The process's first task. */
     void start() {
         lifecycle.start();
+    }
+
+    BrokerReplicas describeReplicas() {
+        return replication().inventory().take(environment.files());
     }
 
     private void onStartFailure(Exception failure) {

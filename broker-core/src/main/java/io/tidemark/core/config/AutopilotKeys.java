@@ -16,6 +16,7 @@ final class AutopilotKeys {
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
     private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
     private static final String ALWAYS = "always";
+    private static final String WINDOW_FORM = "always, or two different times of day in UTC, such as 22:00-06:00";
 
     private static final ConfigKey<Mode> MODE = ConfigKey.oneOf("autopilot.mode", Mode.class)
             .withDefault(DEFAULTS.mode().name().toLowerCase(Locale.ROOT))
@@ -35,8 +36,7 @@ final class AutopilotKeys {
             .doc("What each broker may copy for the autopilot, on top of the moving partitions' inflow.");
     private static final ConfigKey<DailyWindow> WINDOW = ConfigKey.of(
                     "autopilot.window",
-                    "always, or two times of day in UTC, such as 22:00-06:00",
-                    text -> text.equals(ALWAYS) ? DailyWindow.ALWAYS : DailyWindow.parse(text))
+                    WINDOW_FORM, AutopilotKeys::window)
             .withDefault(ALWAYS)
             .doc("When tuning may copy replicas. Repairs run at any time.");
     private static final ConfigKey<Long> SILENCE = offOrMillis("broker.silence.timeout.ms", 300)
@@ -50,6 +50,10 @@ final class AutopilotKeys {
     private static final ConfigDef DEFINITION = new ConfigDef(ALL);
 
     private AutopilotKeys() {}
+
+    static List<String> names() {
+        return ALL.stream().map(ConfigKey::name).toList();
+    }
 
     /** While a stored value is not understood, the autopilot only advises: the default may be what the operator wanted to avoid. */
     static AutopilotSettings of(BrokerPolicy policy) {
@@ -66,6 +70,18 @@ final class AutopilotKeys {
                 given.given(WINDOW).orElse(DEFAULTS.window()),
                 given.given(SILENCE).map(Duration::ofMillis).orElse(DEFAULTS.silence()),
                 given.given(SLOW).map(Duration::ofMillis).orElse(DEFAULTS.slow()));
+    }
+
+    /** An empty text is refused, since it could mean never as well as always. */
+    private static DailyWindow window(String text) {
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException("must be " + WINDOW_FORM);
+        }
+        try {
+            return text.equals(ALWAYS) ? DailyWindow.ALWAYS : DailyWindow.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("must be " + WINDOW_FORM, e);
+        }
     }
 
     private static ConfigKey<Long> offOrMillis(String name, long min) {

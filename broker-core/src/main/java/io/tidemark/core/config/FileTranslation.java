@@ -124,6 +124,8 @@ final class FileTranslation {
         } else if (key.equals(BrokerKeys.QUEUED_MAX_REQUEST_BYTES.name())
                 && text.trim().equals("-1")) {
             warnings.accept("\"" + key + "\" has no effect with -1: memory for requests is always limited");
+        } else if (AutopilotKeys.names().contains(key)) {
+            errors.add("\"" + key + "\" cannot be set in a broker's file: use tidemark config set cluster");
         } else if (rule == null) {
             put(key, text);
         }

@@ -3,6 +3,7 @@ package io.tidemark.core.config;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
+import io.tidemark.model.internal.AutopilotSettings;
 import io.tidemark.record.ProducedLimits;
 import java.math.BigInteger;
 import java.util.List;
@@ -100,7 +101,7 @@ public final class KafkaConfigs {
         TopicKeys.withoutBrokerKey().forEach(key -> all.put(key.name(), LiveConfig.entry(key, Source.TOPIC, Map.of())));
         entries.forEach(entry -> all.put(entry.key(), entry));
         // Tools copy what they are shown to clusters of Kafka, which refuse these keys.
-        for (String own : List.of(TopicKeys.UPLOAD_INTERVAL.topic().name(), MirrorKeys.READ_ONLY)) {
+        for (String own : List.of(TopicKeys.UPLOAD_INTERVAL.topic().name(), MirrorKeys.READ_ONLY, AutopilotSettings.PINNED)) {
             all.computeIfPresent(own, (key, entry) -> entry.source() == Source.TOPIC ? entry : null);
         }
         return List.copyOf(all.values());

@@ -1,12 +1,11 @@
 package io.tidemark.core.config;
 
-import io.tidemark.model.internal.AutopilotSettings;
-import java.util.stream.Stream;
 import io.tidemark.core.config.TopicKeys.Setting;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
 import io.tidemark.model.PendingSetting;
+import io.tidemark.model.internal.AutopilotSettings;
 import io.tidemark.model.internal.CleanupPause;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ public final class LiveConfig {
             .withDefault("false")
             .doc("Whether retention and compaction leave users' topics alone; a restore of ZooKeeper sets it.");
 
-    /** The keys that a broker's file cannot set. They are listed only where they are set. */
+    /** The keys that a broker's file cannot set. Except for the autopilot's, they are listed only where they are set. */
     static final ConfigDef WITHOUT_FILE = ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED)).with(AutopilotKeys.ALL);
 
     /** What the controller reads or sets. */
@@ -58,6 +58,7 @@ public final class LiveConfig {
         }
         if (scope(key) == Source.FILE) {
             return ListenerKeys.definition(List.of(key))
+                    .suggesting(AutopilotKeys.names())
                     .unknown(key)
                     .or(() -> Optional.of("\"" + key
                             + "\" is read when a broker starts: change it in the broker's file and restart it"));
@@ -132,7 +133,7 @@ public final class LiveConfig {
                     Source.CLUSTER,
                     policy.configsOf(BrokerPolicy.CLUSTER).get(key.name()));
             putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
-            if (!values.isEmpty()) {
+            if (!values.isEmpty() || AutopilotKeys.ALL.contains(key)) {
                 entries.add(entry(key, scope(key.name()), values));
             }
         }

@@ -2,6 +2,7 @@ package io.tidemark.core.config;
 
 import io.tidemark.core.config.MessageConfig.TimestampType;
 import io.tidemark.model.ConfigEntry.Source;
+import io.tidemark.model.internal.AutopilotSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -184,8 +185,12 @@ final class TopicKeys {
             .doc(
                     "Whether producers are refused with POLICY_VIOLATION; open transactions can still end. It needs storage format 3; false by default.");
 
+    private static final ConfigKey<Boolean> PINNED = ConfigKey.bool(AutopilotSettings.PINNED)
+            .withDefault("false")
+            .doc("Whether the autopilot moves the topic's replicas only to rebuild those of a lost broker; false by default.");
+
     /** The documented keys that only a topic has. */
-    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY);
+    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY, PINNED);
 
     /**
      * One row of the table.

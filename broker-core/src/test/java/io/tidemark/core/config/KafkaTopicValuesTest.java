@@ -47,6 +47,7 @@ final class KafkaTopicValuesTest {
             min.insync.replicas 1 100 101->100 INT->100
             preallocate false True->true
             read.only false True->true
+            autopilot.pinned false True->true
             remote.copy.lag.bytes -1 LONG
             remote.copy.lag.ms -1 LONG
             remote.log.copy.disable false true

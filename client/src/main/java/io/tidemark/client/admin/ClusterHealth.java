@@ -32,6 +32,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
     private static final Set<Kind> OF_COMPACTED_LOGS =
             EnumSet.range(Kind.COORDINATOR_STATE_UNREADABLE, Kind.REPLICAS_DIFFER);
 
+    /** Warnings: the harm, such as a missing replica, is a problem of its own. */
+    private static final Set<Kind> OF_AUTOPILOT = EnumSet.range(Kind.AUTOPILOT_STUCK, Kind.BROKER_GONE);
+
     public ClusterHealth {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         problems = List.copyOf(problems);
@@ -143,7 +146,13 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: retention and compaction are paused, as after a restore of ZooKeeper. */
         CLEANUP_PAUSED,
         /** Retention and compaction have been paused for more than a day. */
-        CLEANUP_OVERDUE
+        CLEANUP_OVERDUE,
+        /** A warning: a repair of the autopilot cannot go on. */
+        AUTOPILOT_STUCK,
+        /** A warning: a repair of the autopilot has long been held. */
+        AUTOPILOT_HELD,
+        /** A warning: a broker is gone and has no replicas left, but was not removed. */
+        BROKER_GONE
     }
 
     /**
@@ -213,6 +222,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.OFFSET_BEYOND_END
                     || problem.kind() == Kind.LOG_CORRUPT
                     || OF_LINKS.contains(problem.kind())
+                    || OF_AUTOPILOT.contains(problem.kind())
                     || OF_COMPACTED_LOGS.contains(problem.kind())
                     || problem.kind() == Kind.OTHER;
             (isWarning ? warned : all).add(problem);

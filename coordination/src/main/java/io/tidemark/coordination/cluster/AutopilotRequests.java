@@ -29,7 +29,7 @@ final class AutopilotRequests {
         AutopilotTimes times = draft.times();
         List<AutopilotView.Run> runs = draft.reassignments.now().values().stream()
                 .sorted(Comparator.comparingLong(Reassignment::acceptedAtMs))
-                .map(each -> new AutopilotView.Run(ReassignmentReport.status(draft, each), each.note().knownDuty(), each.note().reason(), each.note().endedAtMs()))
+                .map(each -> new AutopilotView.Run(ReassignmentReport.status(draft, each), each.note().knownDuty(), each.note().reason(), each.note().endedAtMs(), each.note().throttleFixed()))
                 .toList();
         return new Answer.Autopilot(new AutopilotView(draft.controllerEpoch(), times.settings(), new AutopilotHolds(draft).all(), times.down(), times.gone(), runs));
     }

@@ -29,6 +29,12 @@ public record AutopilotView(
      *
      * @param duty empty for an operator's
      * @param endedAtMs wall time; 0 while it is open, or if an older release ended it
+     * @param throttleFixed whether an operator has set its rate, which the autopilot then leaves alone
      */
-    public record Run(ReassignmentStatus status, Optional<Duty> duty, String reason, long endedAtMs) {}
+    public record Run(ReassignmentStatus status, Optional<Duty> duty, String reason, long endedAtMs, boolean throttleFixed) {
+        /** One whose rate no operator has set. */
+        public Run(ReassignmentStatus status, Optional<Duty> duty, String reason, long endedAtMs) {
+            this(status, duty, reason, endedAtMs, false);
+        }
+    }
 }

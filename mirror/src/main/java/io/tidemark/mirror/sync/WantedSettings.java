@@ -5,6 +5,7 @@ import io.tidemark.core.config.StoredSettings;
 import io.tidemark.core.config.TieringConfig;
 import io.tidemark.core.config.TieringKeys;
 import io.tidemark.kafka.wire.messages.DescribeConfigsMessages.ConfigResult;
+import io.tidemark.model.internal.AutopilotSettings;
 import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,6 +79,7 @@ public final class WantedSettings {
                 && !key.endsWith(".replicas")
                 && !key.equals("unclean.leader.election.enable")
                 && !key.equals("read.only")
+                && !key.equals(AutopilotSettings.PINNED)
                 && !key.startsWith("mirror.");
     }
 

@@ -48,6 +48,7 @@ final class TopicSyncTest extends SyncRig {
                 .set("min.insync.replicas", "3")
                 .set("unclean.leader.election.enable", "true")
                 .set("leader.replication.throttled.replicas", "*")
+                .set("autopilot.pinned", "true")
                 .set("remote.storage.enable", "true")
                 .set("local.retention.ms", "1")
                 .set("read.only", "true");

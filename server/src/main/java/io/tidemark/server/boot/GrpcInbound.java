@@ -6,10 +6,10 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.mirror.sync.LocalAcls;
 import io.tidemark.server.api.AclApi;
-import io.tidemark.server.api.LinkAudit;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.SettingsApi;
+import io.tidemark.server.audit.AuditSink;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.ExitStatus;
@@ -108,14 +108,14 @@ final class GrpcInbound implements Transport.Inbound {
     }
 
     @Override
-    public LinkAudit linkAudit() {
-        return new LinkAudit(host.security().audit());
+    public AuditSink audit() {
+        return host.security().audit();
     }
 
     @Override
     public Transport.Listening listen(RequestLayer requests) throws StartFailure {
         quotas.enforceWith(requests.throttling()::adopt);
-        PeerServices peers = new PeerServices(host, broker, outbound.controller(), leader, lags.leader());
+        PeerServices peers = new PeerServices(host, broker, outbound.controller(), leader, lags.leader(), requests.api().admin());
         try {
             Listeners listeners = new Listeners(
                     host,

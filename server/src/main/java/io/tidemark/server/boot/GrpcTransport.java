@@ -11,6 +11,7 @@ import io.tidemark.core.metrics.LoopMetrics;
 import io.tidemark.mirror.net.NettySources;
 import io.tidemark.mirror.source.Sources;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionTarget;
@@ -37,6 +38,7 @@ import io.tidemark.server.peer.GrpcLeaderChannels;
 import io.tidemark.server.peer.GrpcPeerIdentifier;
 import io.tidemark.server.peer.GrpcPeerProbe;
 import io.tidemark.server.peer.GrpcPinger;
+import io.tidemark.server.peer.GrpcReplicaReports;
 import io.tidemark.server.peer.GrpcSurveyPeers;
 import io.tidemark.server.peer.GrpcTxnPeers;
 import io.tidemark.server.peer.OwnAdminCalls;
@@ -197,6 +199,11 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public void transferLeader(TopicPartition partition, int toBroker, BiConsumer<ErrorCode, String> callback) {
         new OwnAdminCalls(channel).transferLeader(partition, toBroker, callback);
+    }
+
+    @Override
+    public void describeReplicas(BrokerRegistration broker, Consumer<Optional<BrokerReplicas>> callback) {
+        new GrpcReplicaReports(connections).describe(broker, callback);
     }
 
     @Override

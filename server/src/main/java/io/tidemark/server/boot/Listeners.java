@@ -6,6 +6,8 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.autopilot.AutopilotApi;
+import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.RequestLayer;
 import io.tidemark.server.grpc.ClientLimits;
@@ -18,6 +20,7 @@ import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryService;
 import io.tidemark.server.grpc.control.AclService;
 import io.tidemark.server.grpc.control.AdminService;
+import io.tidemark.server.grpc.control.AutopilotService;
 import io.tidemark.server.grpc.control.FindingService;
 import io.tidemark.server.grpc.control.LagService;
 import io.tidemark.server.grpc.control.MirrorService;
@@ -66,6 +69,7 @@ final class Listeners {
     private final BrokerApi api;
     private final TierApi tiers;
     private final MirrorApis mirrors;
+    private final AutopilotApi autopilot;
     private final GroupMethods groupMethods;
     private final Health health;
     private final GrpcListeners listeners;
@@ -87,6 +91,7 @@ final class Listeners {
         api = components.requests().api();
         tiers = components.broker().feature(TierFeature.class).api();
         mirrors = components.broker().feature(MirrorFeature.class).apis();
+        autopilot = components.broker().feature(AutopilotFeature.class).api();
         budgets = components.requests().budgets();
         StreamContext clients = new StreamContext(
                 new OpenStreams(budgets.responseBytes()::add),
@@ -152,6 +157,7 @@ final class Listeners {
                 new QuotaService(api.quotas(), clients),
                 new TierService(tiers, clients),
                 new MirrorService(mirrors, clients),
+                new AutopilotService(autopilot, clients),
                 plain));
         return new GrpcListeners.Services(
                 services,

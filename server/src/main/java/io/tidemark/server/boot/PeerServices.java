@@ -2,6 +2,7 @@ package io.tidemark.server.boot;
 
 import io.grpc.BindableService;
 import io.tidemark.coordination.broker.PeerProbe;
+import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
@@ -30,7 +31,8 @@ final class PeerServices {
             BrokerAssembly broker,
             LocalController localController,
             LocalLeader leader,
-            LeaderLags lags) {
+            LeaderLags lags,
+            AdminApi admin) {
         BrokerRuntime runtime = host.runtime();
         context = new StreamContext(
                 new OpenStreams(),
@@ -53,7 +55,7 @@ final class PeerServices {
                 commands,
                 controller,
                 controller.adminCalls(),
-                new LeaderService(leader, lags, broker.transactions(), target::takeInventory, context));
+                new LeaderService(leader, lags, broker.transactions(), target::takeInventory, admin, context));
     }
 
     /** Shared by all of them, so that a stop ends every stream. */

@@ -9,6 +9,7 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.mirror.source.Sources;
 import io.tidemark.mirror.sync.LocalAcls;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** How a broker reaches others and is reached: gRPC in the process, messages in the simulator. Opened and closed on the lifecycle thread. */
@@ -74,6 +76,9 @@ public interface Transport {
 
         SurveyPeers surveys();
 
+        /** Asks a broker once what it holds. The callback runs once, on any thread, within a bounded time; empty on any failure. */
+        void describeReplicas(BrokerRegistration broker, Consumer<Optional<BrokerReplicas>> callback);
+
         /** The sources of links. */
         default Sources sources() {
             return Sources.NONE;
@@ -106,9 +111,13 @@ public interface Transport {
             return Optional.empty();
         }
 
-        /** Where links record their changes; the simulator has no audit log. */
+        /** Where features record their own changes; the simulator has no audit log. */
+        default AuditSink audit() {
+            return AuditSink.NONE;
+        }
+
         default LinkAudit linkAudit() {
-            return new LinkAudit(AuditSink.NONE);
+            return new LinkAudit(audit());
         }
 
         /** Starts to accept requests. Those of clients go to {@code requests}. */

@@ -22,6 +22,7 @@ import io.tidemark.wire.internal.v1.ReportMirrorsRequest;
 import io.tidemark.wire.internal.v1.ReportTiersRequest;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AutopilotServiceGrpc;
 import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.FindingServiceGrpc;
 import io.tidemark.wire.v1.GroupServiceGrpc;
@@ -77,6 +78,7 @@ final class AccessRules implements ServerInterceptor {
                 QuotaServiceGrpc.getAlterQuotasMethod(),
                 QuotaServiceGrpc.getDescribeUsageMethod(),
                 FindingServiceGrpc.getDescribeHealthMethod(),
+                AutopilotServiceGrpc.getDescribeAutopilotMethod(),
                 LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
@@ -113,6 +115,7 @@ final class AccessRules implements ServerInterceptor {
                 LeaderServiceGrpc.getWriteMarkersMethod(),
                 LeaderServiceGrpc.getClaimWritesMethod(),
                 LeaderServiceGrpc.getTakeInventoryMethod(),
+                LeaderServiceGrpc.getDescribeReplicasMethod(),
                 LeaderServiceGrpc.getConfirmPartitionsMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         // For the plain API behind NAT. A broker may do all of this at the client listener too.

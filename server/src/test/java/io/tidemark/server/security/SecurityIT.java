@@ -398,6 +398,7 @@ final class SecurityIT {
                         "ConfirmPartitions",
                         "ClaimWrites",
                         "TakeInventory",
+                        "DescribeReplicas",
                         "FindCoordinator",
                         "Heartbeat",
                         "CommitOffsets",

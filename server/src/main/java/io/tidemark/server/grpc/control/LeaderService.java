@@ -4,6 +4,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.api.AdminApi;
+import io.tidemark.server.api.AdminRequest;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.RequestMeters;
@@ -13,6 +15,7 @@ import io.tidemark.server.api.mapping.InventoryMapper;
 import io.tidemark.server.api.mapping.LagMapper;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TxnMapper;
+import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.server.lag.LeaderLags;
@@ -35,6 +38,8 @@ import io.tidemark.wire.internal.v1.WriteMarkersRequest;
 import io.tidemark.wire.internal.v1.WriteMarkersResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
+import io.tidemark.wire.v1.DescribeReplicasRequest;
+import io.tidemark.wire.v1.DescribeReplicasResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +55,7 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
     private final LeaderLags lags;
     private final TxnService transactions;
     private final Consumer<Consumer<Optional<Inventory>>> inventories;
+    private final AdminApi admin;
     private final RequestMeter meter;
     private final RequestMeters meters;
 
@@ -59,8 +65,10 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
             LeaderLags lags,
             TxnService transactions,
             Consumer<Consumer<Optional<Inventory>>> inventories,
+            AdminApi admin,
             StreamContext context) {
         this.inventories = inventories;
+        this.admin = admin;
         this.leader = leader;
         this.lags = lags;
         this.transactions = transactions;
@@ -159,6 +167,15 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
     public void takeInventory(TakeInventoryRequest request, StreamObserver<TakeInventoryResponse> observer) {
         UnaryResponder<TakeInventoryResponse> responder = new UnaryResponder<>(observer, meters.of("TakeInventory"));
         inventories.accept(inventory -> responder.respond(InventoryMapper.toWire(inventory), ErrorCode.NONE));
+    }
+
+    @Override
+    public void describeReplicas(DescribeReplicasRequest request, StreamObserver<DescribeReplicasResponse> observer) {
+        admin.call(
+                CallerContext.current(),
+                AdminRequest.DESCRIBE_REPLICAS,
+                request,
+                new UnaryResponder<>(observer, meters.of("PeerDescribeReplicas")));
     }
 
     /** Null after it has refused a malformed request. */
