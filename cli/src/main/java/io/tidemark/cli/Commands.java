@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.autopilot.AutopilotCommand;
 import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.clients.ClientCommand;
@@ -64,6 +65,8 @@ final class Commands {
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
             new Entry("cluster", "Show cluster health, and upgrade the storage format.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
+            new Entry(
+                    "autopilot", "Show what the cluster repairs and balances by itself.", () -> AutopilotCommand.class),
             new Entry("tier", "Set up, inspect and restore from tiered storage.", () -> TierCommand.class),
             new Entry(
                     "mirror",

@@ -11,6 +11,9 @@ final class ReadOnlyCommands {
     static final Set<String> NAMES = Set.of(
             "acl list",
             "acl test",
+            "autopilot history",
+            "autopilot plan",
+            "autopilot status",
             "broker can-stop",
             "broker config",
             "broker decommission-status",

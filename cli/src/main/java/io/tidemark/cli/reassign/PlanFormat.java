@@ -54,7 +54,7 @@ public final class PlanFormat {
         return Instant.ofEpochMilli(epochMs).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    static <T> JsonArray array(Collection<T> items, Function<T, JsonElement> element) {
+    public static <T> JsonArray array(Collection<T> items, Function<T, JsonElement> element) {
         JsonArray array = new JsonArray();
         items.forEach(item -> array.add(element.apply(item)));
         return array;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Shows a new plan and writes its file; mixed into the commands that make one. */
-final class PlanOutput {
+public final class PlanOutput {
     /** The names that {@code --format} takes. */
     enum Format {
         tidemark,
@@ -46,7 +46,7 @@ final class PlanOutput {
     private CommandSpec command = CommandSpec.create();
 
     /** Answers the exit code: no, if a partition cannot reach the goal. */
-    int offer(Plan plan, ClusterLayout layout, Output output) {
+    public int offer(Plan plan, ClusterLayout layout, Output output) {
         new PlanReport(new PlanCheck(plan, List.of(), 0, 0), layout, throttle.bytesPerSecond()).print(output);
         if (file != null) {
             try {
