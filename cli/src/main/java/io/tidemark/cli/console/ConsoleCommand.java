@@ -1,5 +1,6 @@
 package io.tidemark.cli.console;
 
+import io.tidemark.cli.console.autopilot.AutopilotPage;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.console.change.Changes;
 import io.tidemark.cli.console.change.CommandRunner;
@@ -136,6 +137,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         MirrorPage.addTo(context);
         ClientPage.addTo(context);
         MovePages.addTo(context);
+        AutopilotPage.addTo(context);
     }
 
     /** Until the thread is interrupted. */

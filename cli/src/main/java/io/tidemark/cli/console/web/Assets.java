@@ -27,7 +27,8 @@ public final class Assets {
                 OWN + "assets/topics.css",
                 OWN + "assets/records.css",
                 OWN + "assets/groups.css",
-                OWN + "assets/moves.css");
+                OWN + "assets/moves.css",
+                OWN + "assets/autopilot.css");
         add(
                 routes,
                 "console.js",

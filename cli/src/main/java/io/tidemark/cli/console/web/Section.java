@@ -9,6 +9,7 @@ public enum Section {
     TRANSACTIONS("Transactions", "transactions"),
     CLIENTS("Clients", "clients"),
     MOVES("Moves", "moves"),
+    AUTOPILOT("Autopilot", "autopilot"),
     MIRRORS("Mirrors", "mirrors");
 
     private final String label;
@@ -40,6 +41,11 @@ public enum Section {
     /** The page of one group. */
     public static Link group(String id) {
         return Link.to("group").with("id", id);
+    }
+
+    /** The page of one reassignment. */
+    public static Link reassignment(String id) {
+        return Link.to("reassignment").with("id", id);
     }
 
     /** The newest records of a topic; the parameters {@code partition} and {@code offset} narrow it. */

@@ -1,0 +1,2 @@
+/** The console's page of the autopilot. */
+package io.tidemark.cli.console.autopilot;
