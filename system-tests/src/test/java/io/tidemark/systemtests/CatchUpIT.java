@@ -29,7 +29,7 @@ final class CatchUpIT {
     void start() {
         tidemark = new CommandLine(directory);
         cluster = directory.resolve("cluster");
-        tidemark.run("dev", "start", "--brokers", "3", "--dir", cluster.toString());
+        tidemark.run("dev", "start", "--autopilot=advise", "--brokers", "3", "--dir", cluster.toString());
     }
 
     @AfterEach

@@ -34,6 +34,7 @@ final class HealthIT {
         tidemark.run(
                 "dev",
                 "start",
+                "--autopilot=advise",
                 "--dir",
                 cluster,
                 "--config",

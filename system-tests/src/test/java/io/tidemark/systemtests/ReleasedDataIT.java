@@ -264,6 +264,7 @@ final class ReleasedDataIT {
         Stream<String> command = Stream.of(
                 "dev",
                 "start",
+                "--autopilot=advise",
                 "--brokers=2",
                 "--dir=" + cluster,
                 "--config=log.cleaner.threads=0",

@@ -63,7 +63,7 @@ final class RollingRestartIT {
     void start() {
         tidemark = new CommandLine(directory);
         cluster = directory.resolve("cluster").toString();
-        tidemark.run("dev", "start", "--dir", cluster, "--config", "min.insync.replicas=2");
+        tidemark.run("dev", "start", "--autopilot=advise", "--dir", cluster, "--config", "min.insync.replicas=2");
         bootstrap = CommandLine.bootstrapOf(Path.of(cluster));
         tidemark.run("topic", "create", "t", "-p", Integer.toString(PARTITIONS), "-r", "3", "-b", bootstrap);
     }

@@ -69,6 +69,7 @@ final class SyncModeIT {
         tidemark.run(
                 "dev",
                 "start",
+                "--autopilot=advise",
                 "--brokers",
                 "3",
                 "--dir",

@@ -1,5 +1,6 @@
 package io.tidemark.cli.dev;
 
+import java.io.IOException;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.support.CommandFailure;
@@ -138,19 +139,32 @@ public final class DevCommand {
                 description = "external ZooKeeper ensemble for a new cluster; default: start a local ZooKeeper")
         private String zookeeper = "";
 
+        @Option(
+                names = "--autopilot",
+                paramLabel = "MODE",
+                defaultValue = "on",
+                description = "autopilot.mode of a new cluster: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+        private InitialMode.Choice autopilot = InitialMode.Choice.on;
+
         @Override
-        public Integer call() {
+        public Integer call() throws IOException {
             if (brokers < 1) {
                 throw new CommandFailure(ExitCode.USAGE, "--brokers must be at least 1, not " + brokers);
             }
             Output out = output.output();
             String line = "waiting for the processes to be ready";
             try (Progress shown = progress.start(progress.mode(out), () -> line)) {
+                boolean isNew = !ClusterFile.existsIn(directory.directory);
                 LocalCluster cluster = LocalCluster.openOrCreate(
                         directory.directory,
                         new LocalCluster.Plan(brokers, brokerHeap, config, zookeeper),
                         shown::step);
+                InitialMode mode = new InitialMode(directory.directory, shown::note);
+                if (isNew) {
+                    mode.remember(autopilot, config);
+                }
                 cluster.start();
+                mode.apply(cluster.bootstrapEndpoints());
                 shown.end();
                 int exitCode = show(cluster, out);
                 out.progress("see it in a browser: tidemark console -b " + cluster.bootstrap() + " --allow-changes");
