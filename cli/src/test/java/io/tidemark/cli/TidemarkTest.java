@@ -79,6 +79,8 @@ final class TidemarkTest {
                 "perf consume load --warm-up -1",
                 "dev start --brokers 0 --dir /nonexistent",
                 "dev start",
+                "dev start --autopilot yes --dir /nonexistent",
+                "demo --self-healing --records 1000",
                 "error NOT_A_CODE",
                 "completion",
                 "completion tcsh",

@@ -6,26 +6,18 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.consumer.Consumer;
-import io.tidemark.client.consumer.ConsumerConfig;
-import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
-import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.BitSet;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Produces records with acks=all, kills the partition's leader when about half are acknowledged, goes on, consumes
@@ -100,16 +92,11 @@ final class Demo {
                     killed.join();
                 }
                 int index = i;
-                producer.send(record(i), (partition, offset, failure) -> ledger.answered(index, failure));
+                producer.send(ReadBack.record(0, i), (partition, offset, failure) -> ledger.answered(index, failure));
             }
             producer.flush();
         }
         return records;
-    }
-
-    private static ProducerRecord record(int index) {
-        ByteBuffer value = ByteBuffer.allocate(100).putInt(0, index);
-        return new ProducerRecord(TOPIC, 0, null, null, value, List.of());
     }
 
     private void killLeader(AckLedger ledger, CompletableFuture<Long> killed) {
@@ -130,53 +117,17 @@ final class Demo {
     }
 
     private DemoReport consume(AckLedger ledger, int sent, long killedAtAcked) {
-        BitSet seen = new BitSet(records);
-        AtomicLong consumed = new AtomicLong();
-        counts.consuming(consumed::get);
-        long duplicated = 0;
-        long outOfOrder = 0;
-        int highest = -1;
-        SortedMap<TopicPartition, Long> start = new TreeMap<>();
-        start.put(PARTITION, 0L);
-        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrapEndpoints()))) {
-            long end = consumer.endOf(PARTITION, Wire.LogPosition.LATEST, PATIENCE);
-            consumer.assign(start);
-            long next = 0;
-            while (next < end) {
-                List<ConsumerRecord> polled = consumer.poll(PATIENCE);
-                if (polled.isEmpty()) {
-                    break;
-                }
-                for (ConsumerRecord record : polled) {
-                    int index = index(record);
-                    consumed.incrementAndGet();
-                    duplicated += seen.get(index) ? 1 : 0;
-                    outOfOrder += !seen.get(index) && index < highest ? 1 : 0;
-                    seen.set(index);
-                    highest = Math.max(highest, index);
-                    next = record.offset() + 1;
-                }
-            }
-        }
-        BitSet lost = ledger.acked();
-        lost.andNot(seen);
+        ReadBack read = new ReadBack(1);
+        counts.consuming(read::consumed);
+        read.consume(cluster.bootstrapEndpoints());
         return new DemoReport(
                 sent,
                 ledger.count(),
                 killedAtAcked,
-                consumed.get(),
-                lost.cardinality(),
-                duplicated,
-                outOfOrder,
+                read.consumed(),
+                read.lostOf(ledger.acked()),
+                read.duplicated(),
+                read.outOfOrder(),
                 ledger.longestSilenceMs());
-    }
-
-    private static int index(ConsumerRecord record) {
-        ByteBuffer value = record.record().value();
-        if (value == null || value.remaining() < Integer.BYTES) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, "consumed a record that was never produced: offset " + record.offset());
-        }
-        return value.getInt(value.position());
     }
 }

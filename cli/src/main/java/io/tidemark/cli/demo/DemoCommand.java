@@ -1,5 +1,7 @@
 package io.tidemark.cli.demo;
 
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 import io.tidemark.cli.dev.LocalCluster;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
@@ -18,20 +20,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark demo}: shows that a leader's death loses nothing. */
+/** {@code tidemark demo}: shows that a leader's death loses nothing, or what the autopilot does. */
 @Command(
         name = "demo",
         description = {
             "Demonstrate leader failover without data loss.",
             "Starts ZooKeeper and three brokers, produces with acks=all, and kills the leader with "
                     + "SIGKILL halfway through.",
+            "With --self-healing it shows the autopilot instead: a new broker is filled, a silent one is replaced, "
+                    + "and a lost one is rebuilt.",
             "Then consumes the topic. Exit code 0 only if every acknowledged record is present and in order."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark demo",
             "  tidemark demo --records 1000000 -o json",
-            "  tidemark demo --dir /tmp/tm-demo --keep"
+            "  tidemark demo --self-healing --dir /tmp/tm-demo --keep"
         })
 public final class DemoCommand implements Callable<Integer> {
     private static final int BROKERS = 3;
@@ -42,6 +46,9 @@ public final class DemoCommand implements Callable<Integer> {
             defaultValue = "100000",
             description = "records to produce; default ${DEFAULT-VALUE}")
     private int records;
+
+    @Option(names = "--self-healing", description = "show the autopilot, in under two minutes; default: one failover")
+    private boolean selfHealing;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "cluster directory; default: a temporary directory")
     private @Nullable Path directory;
@@ -55,10 +62,16 @@ public final class DemoCommand implements Callable<Integer> {
     @Mixin
     private ProgressOption progress = new ProgressOption();
 
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (records < 10) {
             throw new CommandFailure(ExitCode.USAGE, "--records must be at least 10");
+        }
+        if (selfHealing && command.commandLine().getParseResult().hasMatchedOption("--records")) {
+            throw new CommandFailure(ExitCode.USAGE, "--self-healing produces until it ends, so it takes no --records");
         }
         Path given = directory;
         Path place = given == null ? Files.createTempDirectory("tidemark-demo-") : given;
@@ -72,14 +85,21 @@ public final class DemoCommand implements Callable<Integer> {
         Output out = output.output();
         DemoProgress counts = new DemoProgress(records);
         try (Progress shown = progress.start(progress.mode(out), counts::line)) {
-            LocalCluster cluster = LocalCluster.openOrCreate(place, LocalCluster.Plan.of(BROKERS), shown::step);
+            LocalCluster.Plan plan = LocalCluster.Plan.of(selfHealing ? SelfHealing.BROKERS : BROKERS);
+            LocalCluster cluster = LocalCluster.openOrCreate(place, plan, shown::step);
             shown.onInterrupt(() -> stop(cluster, counts, shown));
             try {
+                if (selfHealing) {
+                    SelfHealingReport healed = SelfHealing.run(cluster, counts, shown);
+                    shown.end();
+                    out.facts(healed.toJson(), healed.facts());
+                    return conclude(healed.isGood(), out);
+                }
                 cluster.start();
                 DemoReport report = new Demo(cluster, counts, shown).run();
                 shown.end();
-                show(report, out);
-                return report.isGood() ? ExitCode.OK : ExitCode.FAILED;
+                out.facts(report.toJson(), report.facts());
+                return conclude(report.isGood(), out);
             } finally {
                 cleanUp(cluster, place, ownership, shown);
             }
@@ -107,12 +127,12 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private static void show(DemoReport report, Output out) {
-        out.facts(report.toJson(), report.facts());
+    private static int conclude(boolean isGood, Output out) {
         out.remark(
-                report.isGood()
+                isGood
                         ? "No acknowledged record was lost, and order was preserved."
                         : "FAILED: see lost, duplicated and out of order above.");
+        return isGood ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static boolean isEmpty(Path directory) throws IOException {

@@ -30,6 +30,11 @@ final class DemoProgress {
         line = counted("consumed", consumed);
     }
 
+    /** For work without a known end. */
+    void doing(Supplier<String> what) {
+        line = what;
+    }
+
     String line() {
         return line.get();
     }

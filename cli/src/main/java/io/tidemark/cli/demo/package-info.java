@@ -1,2 +1,2 @@
-/** The demonstration: a leader dies in the middle of a produce, and nothing acknowledged is lost. */
+/** The demonstrations: a leader dies, or the autopilot heals a cluster under load, and nothing acknowledged is lost. */
 package io.tidemark.cli.demo;
