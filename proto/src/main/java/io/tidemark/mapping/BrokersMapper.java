@@ -58,6 +58,7 @@ public final class BrokersMapper {
                     .setUnresponsive(broker.unresponsive())
                     .setSlow(broker.slow())
                     .setExcluded(broker.excluded())
+                    .setEmptied(broker.emptied())
                     .setOutOfSync(broker.outOfSync())
                     .setLeaders(broker.leaders());
             wire.getNodeBuilder()
@@ -185,6 +186,7 @@ public final class BrokersMapper {
                 wire.getPinnedList().stream().map(AdminMapper::fromWire).toList(),
                 wire.getUnresponsive(),
                 wire.getSlow(),
-                wire.getExcluded());
+                wire.getExcluded(),
+                wire.getEmptied());
     }
 }

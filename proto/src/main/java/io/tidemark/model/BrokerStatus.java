@@ -13,6 +13,7 @@ import java.util.List;
  * @param unresponsive why it cannot serve though it is registered, as a phrase that follows "broker N"; empty if it can
  * @param slow why it is demoted as slow, as such a phrase; empty if it is not
  * @param excluded those of its replicas out of sync that their leaders keep out because it is slow
+ * @param emptied whether the autopilot found it gone and it holds no replicas, so that nothing waits for it
  */
 public record BrokerStatus(
         int id,
@@ -28,7 +29,8 @@ public record BrokerStatus(
         List<TopicPartition> pinned,
         String unresponsive,
         String slow,
-        int excluded) {
+        int excluded,
+        boolean emptied) {
     /** Bounds the size of an answer. */
     public static final int MAX_PINNED = 100;
 
@@ -43,7 +45,7 @@ public record BrokerStatus(
         REMOVED
     }
 
-    /** Of a broker that is not slow. */
+    /** Of a broker that is neither slow nor emptied. */
     public BrokerStatus(
             int id,
             State state,
@@ -57,7 +59,7 @@ public record BrokerStatus(
             int leaders,
             List<TopicPartition> pinned,
             String unresponsive) {
-        this(id, state, drained, client, rack, brokerEpoch, processNonce, replicas, outOfSync, leaders, pinned, unresponsive, "", 0);
+        this(id, state, drained, client, rack, brokerEpoch, processNonce, replicas, outOfSync, leaders, pinned, unresponsive, "", 0, false);
     }
 
     /** Of a broker that is not known to be unresponsive. */

@@ -51,9 +51,9 @@ final class BrokerSession {
         return cluster.answer("cannot describe the cluster", admin.describeCluster());
     }
 
-    /** The brokers that belong to the cluster, live or not. */
+    /** The brokers that belong to the cluster, live or not, but for gone ones that the autopilot has emptied. */
     List<BrokerStatus> members() {
-        return all().filter(broker -> broker.state() != BrokerStatus.State.REMOVED)
+        return all().filter(broker -> broker.state() != BrokerStatus.State.REMOVED && !broker.emptied())
                 .toList();
     }
 

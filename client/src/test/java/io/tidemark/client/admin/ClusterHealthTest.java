@@ -183,7 +183,7 @@ final class ClusterHealthTest {
     private static ClusterHealth withSlowThird(List<Integer> isr, int excluded) {
         Statement all = said(view(7, ALL, partition(1, 4, isr)));
         BrokerStatus slow = new BrokerStatus(
-                3, BrokerStatus.State.LIVE, false, new Endpoint("b3", 9092), "", 1, 1, 2, 1, 0, List.of(), "", "is slow", excluded);
+                3, BrokerStatus.State.LIVE, false, new Endpoint("b3", 9092), "", 1, 1, 2, 1, 0, List.of(), "", "is slow", excluded, false);
         return judge(ALL, all, all, all).withSlow(List.of(slow));
     }
 

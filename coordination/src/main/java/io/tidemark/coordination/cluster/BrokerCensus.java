@@ -1,12 +1,12 @@
 package io.tidemark.coordination.cluster;
 
-import io.tidemark.model.internal.Exclusion;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.BrokerStatus.State;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.Exclusion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +72,8 @@ final class BrokerCensus {
                         ? view.impairment(brokerId).orElseThrow().reason()
                         : "",
                 view.isSlow(brokerId) ? view.impairment(brokerId).orElseThrow().reason() : "",
-                tally.excluded);
+                tally.excluded,
+                view.brokers().stored().policy().emptied().contains(brokerId));
     }
 
     private void count(PartitionState partition) {

@@ -1,12 +1,12 @@
 package io.tidemark.coordination.cluster;
 
-import io.tidemark.model.internal.Exclusion;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.StopObstacle.Kind;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.Exclusion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,8 +39,7 @@ final class StopCheck {
         }
         List<StopObstacle> obstacles = new ArrayList<>();
         for (BrokerStatus other : new BrokerCensus(draft).all()) {
-            if (!stopping.contains(other.id()) && other.state() != BrokerStatus.State.REMOVED
-                    && !draft.policy().emptied().contains(other.id())) {
+            if (!stopping.contains(other.id()) && other.state() != BrokerStatus.State.REMOVED && !other.emptied()) {
                 ofBroker(other).ifPresent(obstacles::add);
             }
         }
