@@ -1,6 +1,7 @@
 package io.tidemark.mapping;
 
 import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.DescribeReplicasResponse;
 import java.util.Optional;
 
@@ -60,9 +61,11 @@ public final class ReplicasMapper {
     }
 
     private static BrokerReplicas.Replica replica(DescribeReplicasResponse.Replica wire) {
+        TopicPartition name = AdminMapper.fromWire(wire.getPartition());
+        // The controller holds the reports of all brokers at once, and much of their size would be repeated names.
         return new BrokerReplicas.Replica(
-                AdminMapper.fromWire(wire.getPartition()),
-                wire.getDirectory(),
+                new TopicPartition(name.topic().intern(), name.partition()),
+                wire.getDirectory().intern(),
                 NewerConstants.constant(wire.getRole(), BrokerReplicas.Role.FOLLOWER),
                 wire.getSizeBytes(),
                 wire.getEndPosition(),

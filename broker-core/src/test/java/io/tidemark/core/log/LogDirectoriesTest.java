@@ -191,6 +191,19 @@ final class LogDirectoriesTest {
         assertThat(rig.failures).isEmpty();
     }
 
+    @Test
+    void shouldCountADeletedLogUntilItsFilesAreGone() {
+        Log log = rig.leader();
+        append(log, 0, Batches.ofCount(3));
+        long sizeBytes = log.sizeBytes();
+
+        rig.directories.delete(LogRig.PARTITION, LogRig.TOPIC_ID);
+
+        assertThat(rig.directories.deletingBytes(LogRig.DIRECTORY)).isPositive().isEqualTo(sizeBytes);
+        rig.scheduler.advance(rig.config.retention().deleteDelay().plusMillis(1));
+        assertThat(rig.directories.deletingBytes(LogRig.DIRECTORY)).isZero();
+    }
+
     // S51. Fails if: LogDirectory.rename takes the name that it was given, free or not.
     @Test
     void shouldDeleteALogThatCameBackBeforeTheFilesOfTheFirstAreGone() throws Exception {

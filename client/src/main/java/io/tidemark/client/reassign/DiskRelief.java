@@ -1,6 +1,7 @@
 package io.tidemark.client.reassign;
 
 import io.tidemark.client.reassign.Draft.Entry;
+import io.tidemark.client.reassign.Draft.Load;
 import io.tidemark.client.reassign.internal.Steps;
 import io.tidemark.model.BrokerReplicas;
 import java.util.ArrayDeque;
@@ -15,6 +16,9 @@ final class DiskRelief {
     /** How much more than the excess may leave, as a share of it, if that saves moves. */
     private static final double SPARE = 0.1;
 
+    /** Where all disks are full, a reason for each replica would take long and say nothing more. */
+    private static final int MOST_LISTED = 20;
+
     private final Draft draft;
     private final ReplicaChoice choice;
     private final Steps.Excess disk;
@@ -28,11 +32,13 @@ final class DiskRelief {
         this.leftBytes = disk.bytes();
     }
 
-    /** @param full the brokers that must get no replica */
-    void relieve(Set<Integer> full) {
+    void relieve() {
         List<Entry> bySize = draft.load(disk.broker()).replicas.stream()
                 .filter(entry -> entry.isMovable && entry.origin.contains(disk.broker()) && sizeOf(entry) > 0)
                 .sorted(Comparator.comparingLong(this::sizeOf))
+                .toList();
+        List<Load> receivers = draft.ready().stream()
+                .filter(to -> draft.mayGive(draft.load(disk.broker()), to))
                 .toList();
         long smallerBytes = bySize.stream().mapToLong(this::sizeOf).sum();
         Deque<Entry> tooLarge = new ArrayDeque<>();
@@ -42,11 +48,11 @@ final class DiskRelief {
             if (sizeOf(entry) > leftBytes + SPARE * disk.bytes()) {
                 tooLarge.push(entry);
             } else {
-                move(entry, full);
+                move(entry, receivers);
             }
             // The smaller ones would not do, and need not move if a larger one can.
             while (smallerBytes < leftBytes && isOpen() && !tooLarge.isEmpty()) {
-                move(tooLarge.pop(), full);
+                move(tooLarge.pop(), receivers);
             }
         }
         if (leftBytes <= 0) {
@@ -58,8 +64,12 @@ final class DiskRelief {
         return leftBytes > 0 && draft.movesLeft() > 0;
     }
 
-    private void move(Entry entry, Set<Integer> full) {
-        if (choice.replace(entry, disk.broker(), full, "relieve the disk of broker " + disk.broker())) {
+    private void move(Entry entry, List<Load> receivers) {
+        Load from = draft.load(disk.broker());
+        if (refused.size() >= MOST_LISTED && receivers.stream().noneMatch(to -> draft.mayShift(entry, from, to))) {
+            return;
+        }
+        if (choice.replace(entry, disk.broker(), Set.of(disk.broker()), "relieve the disk of broker " + disk.broker())) {
             leftBytes -= sizeOf(entry);
         } else {
             refused.add(entry);

@@ -37,8 +37,7 @@ record SingleSteps(ClusterLayout layout, PlacementRules rules, Predicate<String>
     public Plan relieve(List<Excess> disks) {
         Draft draft = draft(scope.footprint());
         ReplicaChoice choice = new ReplicaChoice(layout, rules, draft);
-        Set<Integer> full = disks.stream().map(Excess::broker).collect(Collectors.toSet());
-        disks.forEach(disk -> new DiskRelief(draft, choice, disk).relieve(full));
+        disks.forEach(disk -> new DiskRelief(draft, choice, disk).relieve());
         return draft.planInOrder(0);
     }
 

@@ -164,6 +164,20 @@ final class FollowerReadsTest {
         assertThat(offsets(waiting.get(0))).containsExactly(0L, 1L);
     }
 
+    @Test
+    void shouldCountWhatAReaderIsGivenOnceAndWhereItWasServed() {
+        start();
+        fetch(2, 1, entry(0, "r2"));
+        write(1);
+        fetch(2, 2 * BATCH_BYTES, entry(0, "r2"));
+        assertThat(cluster.broker(2).partition(P0).consumerReads().givenBytes()).isEqualTo(BATCH_BYTES);
+
+        write(1);
+
+        assertThat(cluster.broker(2).partition(P0).consumerReads().givenBytes()).isEqualTo(3L * BATCH_BYTES);
+        assertThat(cluster.broker(1).partition(P0).consumerReads().givenBytes()).isZero();
+    }
+
     /** KAFKA-9731. */
     @Test
     void shouldSpendAnExchangeOnACommitOnlyWhileThereAreReaders() {

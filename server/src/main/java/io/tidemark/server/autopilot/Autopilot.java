@@ -134,6 +134,7 @@ final class Autopilot {
             Reading reading = new Reading(nanos, clock.wallMs(), view, layout, reports, cluster.pinned());
             current.planners().observe(reading);
             List<Command> commands = current.duties().decide(reading);
+            current.planners().release();
             if (commands.isEmpty()) {
                 publish(current, view, Optional.of(reading));
             } else {

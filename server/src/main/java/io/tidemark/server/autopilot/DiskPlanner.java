@@ -125,9 +125,8 @@ final class DiskPlanner implements DutyPlanner {
             List<ClusterLayout.Partition> held, int broker, Map<TopicPartition, List<Integer>> removing) {
         return held.stream()
                 .filter(partition -> removing.getOrDefault(partition.name(), List.of()).contains(broker)
-                        // The report, the metadata and the reassignments are of three moments, and a move may end between them.
-                        || !partition.state().replicas().contains(broker)
-                        || (partition.movedBy().isEmpty() && partition.state().removing().contains(broker)))
+                        // A move may have ended since the broker's report.
+                        || !partition.state().replicas().contains(broker))
                 .mapToLong(partition -> DiskSpace.sizeOn(partition, broker))
                 .sum();
     }

@@ -5,6 +5,7 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.AutopilotSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How much room each broker has for a duty (A4). A broker picks the directory of a new replica itself, so its room is that of its
@@ -37,7 +37,6 @@ final class DiskSpace {
     private final Map<Integer, Long> owed = new HashMap<>();
 
     private final Deque<Hour> day = new ArrayDeque<>();
-    private @Nullable ClusterLayout last;
 
     /** @param peaks the most bytes used, by the volume's name, as if the replicas that came later had been there */
     private record Hour(long startNanos, Map<String, Long> peaks) {}
@@ -70,13 +69,10 @@ final class DiskSpace {
         return copy == null || copy.role() == BrokerReplicas.Role.STRAY ? 0 : copy.sizeBytes();
     }
 
-    void observe(Reading reading) {
+    void observe(Reading reading, Map<TopicPartition, Sighting> earlier) {
         volumes.clear();
         reading.reports().forEach((id, report) -> volumes.put(id, Volume.of(report)));
-        if (last != null) {
-            raisePeaks(last, reading.layout());
-        }
-        last = reading.layout();
+        raisePeaks(earlier, reading.layout());
         notePeaks(reading.nanos(), reading.view().settings());
         owed.clear();
         for (ClusterLayout.Partition partition : reading.layout().partitions().values()) {
@@ -140,16 +136,12 @@ final class DiskSpace {
     }
 
     /** Adds what moves have brought. Otherwise each plan at a quiet hour would hand out the same room again. */
-    private void raisePeaks(ClusterLayout earlier, ClusterLayout layout) {
+    private void raisePeaks(Map<TopicPartition, Sighting> earlier, ClusterLayout layout) {
         for (ClusterLayout.Partition now : layout.partitions().values()) {
-            ClusterLayout.Partition before = earlier.partitions().get(now.name());
-            if (before == null
-                    || (!now.state().isReassigning() && now.state().replicas().equals(before.state().replicas()))) {
-                continue;
-            }
+            Sighting before = earlier.get(now.name());
             for (int id : now.state().replicas()) {
-                if (!before.state().replicas().contains(id) || before.state().adding().contains(id)) {
-                    long brought = sizeOn(now, id) - sizeOn(before, id);
+                long brought = before == null ? 0 : before.copiedUntil(now, id);
+                if (brought > 0) {
                     volumeOf(now, id).map(Volume::name).ifPresent(name ->
                             day.forEach(hour -> hour.peaks().computeIfPresent(name, (key, peak) -> peak + brought)));
                 }

@@ -1,9 +1,14 @@
 package io.tidemark.server.autopilot;
 
+import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The planners of all duties, and what they remember of one controller term. Pure; not thread-safe. */
@@ -16,6 +21,7 @@ final class Planners {
     private final Rests rests = new Rests();
     private final MoveLimits limits;
     private final List<DutyPlanner> all;
+    private final Map<TopicPartition, Sighting> earlier = new LinkedHashMap<>();
     private @Nullable Reading last;
 
     Planners(SafetyRules rules) {
@@ -39,13 +45,21 @@ final class Planners {
     /** Called once for each reading, before any planner gets it. */
     void observe(Reading reading) {
         last = reading;
-        traffic.observe(reading);
-        disks.observe(reading);
-        rests.observe(reading);
+        Map<TopicPartition, ClusterLayout.Partition> partitions = reading.layout().partitions();
+        earlier.entrySet().removeIf(each -> !each.getValue().isOf(partitions.get(each.getKey())));
+        traffic.observe(reading, earlier);
+        disks.observe(reading, earlier);
+        rests.observe(reading, earlier);
+        partitions.forEach((name, partition) -> earlier.put(name, new Sighting(partition)));
+    }
+
+    /** Lets go of the reading once all is decided, so that two are never in the heap together. */
+    void release() {
+        last = null;
     }
 
     /** The bytes per second that the busiest broker must copy just to keep up with producers; 0 until there are two readings. */
     long inflow(List<PartitionMove> moves) {
-        return last == null ? 0 : limits.steps(last, Duty.REBUILD).inflow(moves, MOVES_PER_BROKER, traffic::inflow);
+        return limits.steps(Objects.requireNonNull(last, "no reading"), Duty.REBUILD).inflow(moves, MOVES_PER_BROKER, traffic::inflow);
     }
 }

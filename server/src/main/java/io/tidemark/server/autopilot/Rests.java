@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps tuning away from a partition for a day after anyone has moved it (A5). A new controller starts from the stored reassignments;
@@ -27,12 +26,14 @@ final class Rests {
     private final Map<TopicPartition, Long> placed = new HashMap<>();
 
     private Set<RunId> ended = new HashSet<>();
-    private @Nullable ClusterLayout last;
+    private boolean isFirst = true;
 
     /** An operator may use an id again. */
     private record RunId(String id, long acceptedAtMs) {}
 
-    void observe(Reading reading) {
+    void observe(Reading reading, Map<TopicPartition, Sighting> earlier) {
+        moved.keySet().retainAll(earlier.keySet());
+        placed.keySet().retainAll(earlier.keySet());
         Duration rest = reading.view().settings().scaled(TrafficMeans.DAY);
         Set<RunId> endedNow = new HashSet<>();
         Set<TopicPartition> explained = new HashSet<>();
@@ -41,18 +42,16 @@ final class Rests {
             long ageMs = 0;
             if (run.status().state().hasEnded()) {
                 endedNow.add(id);
-                ageMs = last == null ? Math.max(0, reading.wallMs() - Math.max(run.endedAtMs(), id.acceptedAtMs())) : 0;
+                ageMs = isFirst ? Math.max(0, reading.wallMs() - Math.max(run.endedAtMs(), id.acceptedAtMs())) : 0;
             }
             if (!ended.contains(id) && ageMs < rest.toMillis()) {
                 note(run, reading.layout(), reading.nanos() - Duration.ofMillis(ageMs).toNanos());
                 run.status().moves().forEach(move -> explained.add(move.move().partition()));
             }
         }
-        if (last != null) {
-            noteUnrecorded(last, reading, explained);
-        }
+        noteUnrecorded(earlier, reading, explained);
         ended = endedNow;
-        last = reading.layout();
+        isFirst = false;
         moved.values().removeIf(at -> reading.nanos() - at >= rest.toNanos());
         placed.values().removeIf(at -> reading.nanos() - at >= rest.toNanos());
     }
@@ -76,16 +75,10 @@ final class Rests {
     }
 
     /** A script may end more reassignments between two readings than the controller keeps. */
-    private void noteUnrecorded(ClusterLayout earlier, Reading reading, Set<TopicPartition> explained) {
-        for (ClusterLayout.Partition before : earlier.partitions().values()) {
-            ClusterLayout.Partition now = reading.layout().partitions().get(before.name());
-            if (now == null || !now.topicId().equals(before.topicId())) {
-                moved.remove(before.name());
-                placed.remove(before.name());
-            } else if (!now.state().replicas().equals(before.state().replicas())
-                    && !explained.contains(now.name())
-                    // Metadata may show the end of a recorded move one reading late.
-                    && !(before.state().isReassigning() && before.movedBy().isEmpty())) {
+    private void noteUnrecorded(Map<TopicPartition, Sighting> earlier, Reading reading, Set<TopicPartition> explained) {
+        for (ClusterLayout.Partition now : reading.layout().partitions().values()) {
+            Sighting before = earlier.get(now.name());
+            if (before != null && !before.hasReplicasOf(now) && !explained.contains(now.name())) {
                 moved.put(now.name(), reading.nanos());
                 placed.put(now.name(), reading.nanos());
             }

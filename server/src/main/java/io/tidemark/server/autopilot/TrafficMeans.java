@@ -3,7 +3,6 @@ package io.tidemark.server.autopilot;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.internal.Rate;
 import io.tidemark.client.reassign.internal.Traffic;
-import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
@@ -12,9 +11,9 @@ import io.tidemark.server.autopilot.RateMeans.Interval;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Each partition's traffic, as means over 30 minutes and over 24 hours. A broker's traffic is summed from the partitions
@@ -38,7 +37,7 @@ final class TrafficMeans {
     /** What consumers read from each broker's followers. It does not move with a leadership. */
     private final Map<Integer, RateMeans> followerReads = new HashMap<>();
 
-    private @Nullable Reading last;
+    private OptionalLong lastNanos = OptionalLong.empty();
     private long observedNanos;
     private double observedSlots;
     private Traffic sent = new Traffic(new TreeMap<>(), partition -> Rate.ZERO, 0);
@@ -56,11 +55,13 @@ final class TrafficMeans {
         this.rules = rules;
     }
 
-    void observe(Reading reading) {
-        if (last != null && reading.nanos() - last.nanos() > 0) {
-            measure(last.layout(), reading.layout(), advance(reading.nanos() - last.nanos(), reading.view().settings()));
+    void observe(Reading reading, Map<TopicPartition, Sighting> earlier) {
+        flows.keySet().retainAll(earlier.keySet());
+        long elapsed = reading.nanos() - lastNanos.orElse(reading.nanos());
+        if (elapsed > 0) {
+            measure(earlier, reading.layout(), advance(elapsed, reading.view().settings()));
         }
-        last = reading;
+        lastNanos = OptionalLong.of(reading.nanos());
         sum(reading);
     }
 
@@ -96,16 +97,14 @@ final class TrafficMeans {
         return new Interval(nanos / 1e9, share, from, observedSlots);
     }
 
-    private void measure(ClusterLayout earlier, ClusterLayout layout, Interval interval) {
+    private void measure(Map<TopicPartition, Sighting> earlier, ClusterLayout layout, Interval interval) {
         Map<Integer, Long> readFromFollowers = new HashMap<>();
-        for (ClusterLayout.Partition before : earlier.partitions().values()) {
-            ClusterLayout.Partition now = layout.partitions().get(before.name());
-            if (now == null || !now.topicId().equals(before.topicId())) {
-                flows.remove(before.name());
-            } else if (now.state().leaderEpoch() == before.state().leaderEpoch()) {
+        for (ClusterLayout.Partition now : layout.partitions().values()) {
+            Sighting before = earlier.get(now.name());
+            if (before != null && before.hasLeaderOf(now)) {
                 compare(before, now, interval, readFromFollowers);
             } else if (!rules.keeps(SafetyRule.RATE_SURVIVES_LEADER_CHANGE)) {
-                flows.remove(before.name());
+                flows.remove(now.name());
             }
         }
         for (Flow flow : flows.values()) {
@@ -121,29 +120,21 @@ final class TrafficMeans {
         }
     }
 
-    /** Only counters of one process in one role compare. */
     private void compare(
-            ClusterLayout.Partition before,
-            ClusterLayout.Partition now,
-            Interval interval,
-            Map<Integer, Long> readFromFollowers) {
-        now.copies().forEach((broker, copy) -> {
-            BrokerReplicas.Replica then = before.copies().get(broker);
-            if (then == null || then.role() != copy.role()) {
-                return;
-            }
-            long appended = copy.endPosition() - then.endPosition();
-            long read = copy.readBytes() - then.readBytes();
+            Sighting before, ClusterLayout.Partition now, Interval interval, Map<Integer, Long> readFromFollowers) {
+        long appended = before.appendedUntil(now);
+        for (int broker : now.state().replicas()) {
+            long read = before.readUntil(now, broker);
             if (broker == now.state().leader() && appended >= 0 && read >= 0) {
                 Flow flow = flows.computeIfAbsent(now.name(), name -> new Flow());
                 flow.appended.add(appended, interval);
                 flow.read.add(read, interval);
                 flow.isMeasured = true;
                 flow.lastAppended = appended / interval.seconds();
-            } else if (copy.role() == BrokerReplicas.Role.FOLLOWER && read > 0) {
+            } else if (broker != now.state().leader() && read > 0) {
                 readFromFollowers.merge(broker, read, Long::sum);
             }
-        });
+        }
     }
 
     private void sum(Reading reading) {

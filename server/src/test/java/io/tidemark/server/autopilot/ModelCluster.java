@@ -214,6 +214,7 @@ final class ModelCluster {
 
     /** Collects what the brokers say now; the result combines it. */
     Supplier<Reading> survey() {
+        planners.release();
         Metadata metadata = metadata();
         SortedMap<Integer, BrokerReplicas> reports = reports();
         AutopilotView view = new AutopilotView(1, AutopilotSettings.DEFAULTS, List.of(), down, gone, List.copyOf(runs));
@@ -297,11 +298,15 @@ final class ModelCluster {
         return reports;
     }
 
+    private static List<BrokerReplicas.FollowerLag> lags(Part part) {
+        return part.replicas.stream().skip(1).map(id -> new BrokerReplicas.FollowerLag(id, 0, 0, 0)).toList();
+    }
+
     /** A replica that is out of sync is empty. Counters of two brokers do not compare. */
     private BrokerReplicas.Replica copy(Part part, int broker, int rankInSync) {
         double asFollower = rankInSync == part.replicas.size() - 1 ? part.readersOfLast : 0;
         return new BrokerReplicas.Replica(
-                part.name,
+                new TopicPartition(part.name.topic(), part.name.partition()),
                 directory(part, broker),
                 rankInSync == 0 ? BrokerReplicas.Role.LEADER : BrokerReplicas.Role.FOLLOWER,
                 rankInSync < 0 ? 0 : part.sizeBytes,
@@ -309,7 +314,7 @@ final class ModelCluster {
                 0,
                 0,
                 false,
-                List.of(),
+                rankInSync == 0 ? lags(part) : List.of(),
                 part.tailBytes < 0 ? Optional.empty() : Optional.of(new BrokerReplicas.Tier(0, 0, part.tailBytes, 0)),
                 Math.round(part.position * (rankInSync == 0 ? part.readers : asFollower)));
     }
