@@ -25,7 +25,9 @@ final class SlowBrokerMix {
     private static final int BUSY_CLIENTS = 6;
     private static final int BUSY_RATE = 130;
     private static final int QUIET_RATE = 10;
-    private static final int FIRST_CLIENT = 100;
+
+    /** Above the ids of the producers that groups and tiers add. */
+    private static final int FIRST_CLIENT = 120;
 
     private SlowBrokerMix() {}
 

@@ -1,5 +1,9 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.plan.ClientPlan;
+import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.FaultMix;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.TopicPartition;
@@ -50,6 +54,20 @@ final class SlowBrokerRunTest {
         SimPlan plan = plan("without SLOW_KEEPS_TWO_COPIES; length 6s; at 0ms min-isr 3");
 
         assertThat(new SimRun(plan, Trace.OFF).run().violated()).contains("A10");
+    }
+
+    // These plans are so rare that a short range of seeds has none.
+    @Test
+    void shouldDrawPlansWhoseClientsFitThoseOfGroups() {
+        assertThat(IntStream.range(0, 20_000)
+                        .mapToObj(seed -> FaultMix.draw(seed, Mix.ORDINARY))
+                        .filter(plan -> plan.autopilot().filter(autopilot -> autopilot.slowMs() > 0).isPresent())
+                        .filter(plan -> !plan.members().isEmpty())
+                        .findFirst()
+                        .orElseThrow()
+                        .clients())
+                .extracting(ClientPlan::id)
+                .doesNotHaveDuplicates();
     }
 
     /** The members of each set that ZooKeeper has held for the partition that broker 3 leads at first. */
