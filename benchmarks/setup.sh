@@ -7,6 +7,8 @@
 
 readonly peer=$root/benchmarks/kafka-peer
 readonly simple_logging=(-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
+# The command, if any, through which run_beside_kafka starts Java.
+java_prefix=()
 
 benchmarks_jar() { printf '%s/benchmarks/target/benchmarks-%s.jar' "$root" "$(version)"; }
 
@@ -103,7 +105,7 @@ run_beside_kafka() {
     copy_app "$app"
     dist=$app/tidemark jar=$app/benchmarks.jar
   fi
-  "$JAVA_HOME/bin/java" "-Xmx$heap" -XX:+UseSerialGC "${simple_logging[@]}" -Dslf4j.internal.verbosity=WARN \
+  ${java_prefix[@]+"${java_prefix[@]}"} "$JAVA_HOME/bin/java" "-Xmx$heap" -XX:+UseSerialGC "${simple_logging[@]}" -Dslf4j.internal.verbosity=WARN \
     -cp "$jar:$dist/lib/*:$jars/kafka-clients-$peer_version.jar" "$class" \
     --distribution "$dist" --kafka-jars "$jars" "$@" </dev/null &
   await_child $!

@@ -9,6 +9,7 @@ import io.tidemark.bench.logs.LogCompare;
 import io.tidemark.bench.mirror.MirrorCompare;
 import io.tidemark.bench.opening.LogOpen;
 import io.tidemark.bench.pauses.LogPauses;
+import io.tidemark.bench.silence.SilenceCompare;
 import io.tidemark.bench.tiering.TieringCompare;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,6 +28,7 @@ final class VersionOptionTest {
                 LogOpen.class,
                 LogPauses.class,
                 MirrorCompare.class,
+                SilenceCompare.class,
                 TieringCompare.class
             })
     void shouldPrintAVersion(Class<?> command) {

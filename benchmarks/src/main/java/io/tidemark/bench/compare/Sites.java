@@ -42,6 +42,14 @@ public final class Sites {
         return directory;
     }
 
+    public Path distribution() {
+        return distribution.toAbsolutePath();
+    }
+
+    public Path kafkaJars() {
+        return kafkaJars;
+    }
+
     /** Starts a cluster of that system, with these settings for its brokers. */
     public Site start(String system, List<String> settings) throws IOException, InterruptedException {
         Brokers.Setup setup = new Brokers.Setup(distribution.toAbsolutePath(), kafkaJars, "1g", settings);
