@@ -408,14 +408,6 @@ final class Sender {
      */
     private void onRefresh() {
         failDenied();
-        writers.forEach((partition, writer) -> {
-            Metadata.Partition now = cluster.metadata().partition(partition);
-            if (now == null) {
-                failIfRemoved(partition, writer);
-            } else if (now.leader() >= 0) {
-                writer.ledIn(now.leaderEpoch());
-            }
-        });
         if (policy == PartitionWriter.Policy.IDEMPOTENT) {
             List<PendingBatch> moved = new ArrayList<>();
             attempts.forEach((batch, attempt) -> {
@@ -437,6 +429,15 @@ final class Sender {
                             -1,
                             -1)));
         }
+        // After the retries, so that it ends their backoff too.
+        writers.forEach((partition, writer) -> {
+            Metadata.Partition now = cluster.metadata().partition(partition);
+            if (now == null) {
+                failIfRemoved(partition, writer);
+            } else if (now.leader() >= 0) {
+                writer.ledIn(now.leaderEpoch());
+            }
+        });
         pump();
     }
 

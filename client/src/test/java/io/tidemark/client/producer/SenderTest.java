@@ -494,6 +494,6 @@ final class SenderTest {
         brokers.refreshedAt.clear();
         loop.advance(Duration.ofMillis(1_900));
         brokers.lead(0, 2, 2);
-        loop.advance(Duration.ofMillis(130));
+        loop.advance(Duration.ofMillis(100));
     }
 }
