@@ -10,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  *   any, caused by a broker's certificate that is not trusted  AUTHENTICATION_FAILED: certainly not sent
  *   any, caused by an attempt to connect that failed           BROKER_NOT_AVAILABLE: certainly not sent
  *   any, for want of a token                                   one of these two, by whether a retry may help
+ *   any, caused by a connection that has closed                REQUEST_TIMED_OUT
  *   RESOURCE_EXHAUSTED by the limit of a message               MESSAGE_TOO_LARGE
  *   INVALID_ARGUMENT, UNIMPLEMENTED, FAILED_PRECONDITION,
  *   OUT_OF_RANGE, UNAUTHENTICATED, PERMISSION_DENIED,
@@ -63,6 +65,10 @@ final class StatusMapper {
             return ErrorCode.BROKER_NOT_AVAILABLE;
         }
         Status status = Status.fromThrowable(failure);
+        if (status.getCause() instanceof ClosedChannelException) {
+            // gRPC says UNKNOWN for a write to a connection that has just been reset.
+            return ErrorCode.REQUEST_TIMED_OUT;
+        }
         return switch (status.getCode()) {
             case RESOURCE_EXHAUSTED ->
                 String.valueOf(status.getDescription()).contains(MESSAGE_LIMIT)

@@ -11,6 +11,7 @@ import io.tidemark.model.ErrorCode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,13 @@ final class StatusMapperTest {
         assertThat(StatusMapper.error(unavailable(new IOException("Connection reset by peer"))))
                 .as("it may have been carried out")
                 .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    }
+
+    @Test
+    void shouldTakeAWriteToAClosedChannelForABrokenConnection() {
+        Status status = Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
+
+        assertThat(StatusMapper.error(status.asRuntimeException())).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
     }
 
     @Test
