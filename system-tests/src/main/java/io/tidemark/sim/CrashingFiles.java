@@ -22,6 +22,7 @@ final class CrashingFiles implements Files {
     private final Files faulty;
     private final ProcessThreads process;
     private final Death death;
+    private final DiskGauge gauge;
 
     /** When the process dies. */
     interface Death {
@@ -38,11 +39,12 @@ final class CrashingFiles implements Files {
      * @param disk what is there
      * @param faulty the same with its faults, as the process meets it
      */
-    CrashingFiles(SimDisk disk, Files faulty, ProcessThreads process, Death death) {
+    CrashingFiles(SimDisk disk, Files faulty, ProcessThreads process, Death death, DiskGauge gauge) {
         this.disk = disk;
         this.faulty = faulty;
         this.process = process;
         this.death = death;
+        this.gauge = gauge;
     }
 
     /** What to look through. */
@@ -144,12 +146,12 @@ final class CrashingFiles implements Files {
 
     @Override
     public long freeSpaceBytes(Path path) throws IOException {
-        return looking().freeSpaceBytes(path);
+        return gauge.freeBytes(disk, looking().freeSpaceBytes(path));
     }
 
     @Override
     public long totalSpaceBytes(Path path) throws IOException {
-        return looking().totalSpaceBytes(path);
+        return gauge.totalBytes(looking().totalSpaceBytes(path));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.zookeeper.ZkCodec;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The operator who moves replicas and leaders, going by what ZooKeeper holds. Requests may be refused or lost. */
@@ -30,10 +32,29 @@ public final class Reassigner {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final SimCluster cluster;
+    private final Listener listener;
     private final SortedSet<Integer> everDrained = new TreeSet<>();
     private int asked;
 
+    /** Told before each request; returns who gets the controller's responses. */
+    public interface Listener {
+        Listener NONE = new Listener() {};
+
+        default Consumer<Answer> onStart(ReassignmentSpec spec) {
+            return response -> {};
+        }
+
+        default Consumer<Answer> onAlter(String id, ReassignmentAction action) {
+            return response -> {};
+        }
+    }
+
     public Reassigner(SimCluster cluster) {
+        this(cluster, Listener.NONE);
+    }
+
+    public Reassigner(SimCluster cluster, Listener listener) {
+        this.listener = listener;
         this.cluster = cluster;
     }
 
@@ -49,17 +70,17 @@ public final class Reassigner {
 
     private void start(Stream<PartitionState> states, List<Integer> to, long bytesPerSecond) {
         List<PartitionMove> moves = states.map(state -> new PartitionMove(
-                        state.topicId(), state.partition(), state.partitionEpoch(), state.replicas(), to))
+                        state.topicId(), state.partition(), state.partitionEpoch(), state.replicas().subList(0, state.replicationFactor()), to))
                 .toList();
         ReassignmentSpec spec = new ReassignmentSpec("move-" + ++asked, "sim", bytesPerSecond, 1, moves);
         long nowMs = cluster.world().clock().wallMs();
-        cluster.ask(token -> new ClusterEvent.ReassignmentRequested(token, spec, nowMs, Effect.APPLIED));
+        cluster.ask(token -> new ClusterEvent.ReassignmentRequested(token, spec, nowMs, Effect.APPLIED), listener.onStart(spec));
     }
 
     /** Asks this of every reassignment that has not ended. */
     public void alter(ReassignmentAction action) {
         for (String id : underWay().keySet()) {
-            cluster.ask(token -> new ClusterEvent.ReassignmentAltered(token, id, action, Effect.APPLIED));
+            cluster.ask(token -> new ClusterEvent.ReassignmentAltered(token, id, action, Effect.APPLIED), listener.onAlter(id, action));
         }
     }
 

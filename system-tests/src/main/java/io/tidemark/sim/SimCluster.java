@@ -69,6 +69,7 @@ public final class SimCluster {
     private final Set<String> compacted = new HashSet<>(List.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS));
 
     private Optional<SimLinks> links = Optional.empty();
+    private int mostReplicas = Integer.MAX_VALUE;
 
     /** Without a store. */
     public SimCluster(SimWorld world, int brokers, SimSettings settings) {
@@ -112,6 +113,16 @@ public final class SimCluster {
     /** For the brokers that start from now on. */
     public void useLinks(SimLinks used) {
         links = Optional.of(used);
+    }
+
+    /** For the topics that workloads create from now on. */
+    public void limitReplicas(int most) {
+        mostReplicas = most;
+    }
+
+    /** Of a workload's topic: a replica on each broker, unless that was limited. */
+    public int replicationFactor() {
+        return Math.min(hosts.size(), mostReplicas);
     }
 
     /** The checks take that topic for compacted, whoever creates it. */
@@ -380,10 +391,15 @@ public final class SimCluster {
 
     /** Asks every broker; the one that is the controller does it. */
     public void ask(LongFunction<ClusterEvent.Request> request) {
+        ask(request, response -> {});
+    }
+
+    /** The same, for a caller that wants each broker's response. */
+    public void ask(LongFunction<ClusterEvent.Request> request, Consumer<Answer> responses) {
         for (SimHost host : hosts.values()) {
             SimProcess process = host.process();
             if (process != null) {
-                process.threads().enter(() -> process.ask(request, this::onControllerAnswer));
+                process.threads().enter(() -> process.ask(request, responses.andThen(this::onControllerAnswer)));
             }
         }
     }
@@ -495,6 +511,7 @@ public final class SimCluster {
         await(
                 "all brokers are registered",
                 () -> hosts.values().stream()
+                        .filter(host -> !host.isAway())
                         .map(SimHost::process)
                         .allMatch(process ->
                                 process != null && process.metadata().view().controllerId() >= 0),

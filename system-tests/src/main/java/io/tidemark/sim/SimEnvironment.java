@@ -29,6 +29,7 @@ import io.tidemark.tiering.TierSettings;
 import io.tidemark.tiering.store.Bucket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -47,6 +48,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     private final ProcessThreads threads;
     private final ClusterClock clock;
     private final Disk disk;
+    private final String softwareVersion;
     private final SimSettings settings;
     private final Optional<SimStore> store;
     private final Optional<Bucket> bucket;
@@ -79,6 +81,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
         this.threads = threads;
         this.clock = new ClusterClock(threads.clock());
         this.disk = disk;
+        this.softwareVersion = Objects.requireNonNull(around.hosts().get(threads.id())).softwareVersion();
         this.settings = around.settings();
         this.store = around.store();
         this.bucket = store.map(shared -> Bucket.of(shared.of(threads)));
@@ -230,6 +233,11 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     @Override
     public MirrorSettings mirrorSettings() {
         return links.map(SimLinks::settings).orElseGet(BrokerEnvironment.super::mirrorSettings);
+    }
+
+    @Override
+    public String softwareVersion() {
+        return softwareVersion;
     }
 
     @Override

@@ -42,12 +42,15 @@ public final class SimHost implements NetworkPeer {
     private final Watchdog watchdog;
     private final SortedMap<String, String> overrides = new TreeMap<>();
     private final FaultPlan faults = new FaultPlan();
+    private final DiskGauge gauge = new DiskGauge();
 
     private Duration slowness = Duration.ZERO;
     private boolean hasSlowIo;
     private Duration clockError = Duration.ZERO;
     private SimDisk disk = new SimDisk();
     private int boots = 1;
+    private int build;
+    private boolean isAway;
     private int lives;
     private int flips;
     private int callsUntilCrash;
@@ -93,6 +96,30 @@ public final class SimHost implements NetworkPeer {
         return disk;
     }
 
+    /** How full the disk looks to its processes. */
+    public DiskGauge gauge() {
+        return gauge;
+    }
+
+    /** No process starts on a machine that is away. */
+    public void away(boolean away) {
+        isAway = away;
+    }
+
+    public boolean isAway() {
+        return isAway;
+    }
+
+    /** Its later processes register as that build; the code is the same. */
+    public void install(int other) {
+        build = other;
+    }
+
+    /** The version with which its next process registers. */
+    public String softwareVersion() {
+        return "sim-" + build;
+    }
+
     /** The broker's log directory. */
     public Path logDirectory() {
         return Path.of("/sim/broker-" + id);
@@ -133,7 +160,7 @@ public final class SimHost implements NetworkPeer {
     /** Starts a process on what the disk holds, if none is there. */
     void start() {
         watchdog.callOff(id);
-        if (occupant != null) {
+        if (occupant != null || isAway) {
             return;
         }
         note("start");
@@ -168,7 +195,7 @@ public final class SimHost implements NetworkPeer {
     private Files files(ProcessThreads threads) {
         // Nobody can be made to wait in the middle of a task: slow forces are those of the flushers.
         Files faulty = new FaultFiles(disk, faults, delay -> {});
-        return new CrashingFiles(disk, faulty, threads, new Death());
+        return new CrashingFiles(disk, faulty, threads, new Death(), gauge);
     }
 
     /** The process hands over what it leads, closes everything and ends; that takes its time. */

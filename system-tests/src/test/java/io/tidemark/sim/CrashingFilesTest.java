@@ -27,7 +27,7 @@ final class CrashingFilesTest {
     private final SimDisk disk = new SimDisk();
     private final FaultPlan faults = new FaultPlan();
     private final Files files =
-            new CrashingFiles(disk, new FaultFiles(disk, faults, delay -> {}), process, new Countdown());
+            new CrashingFiles(disk, new FaultFiles(disk, faults, delay -> {}), process, new Countdown(), new DiskGauge());
     private final List<String> reached = new ArrayList<>();
     private int callsUntilDeath = Integer.MAX_VALUE;
 

@@ -168,7 +168,7 @@ final class Duties {
         if (!run.status().window().equals(windowOf(run.duty(), view))) {
             cancels.add(run.cancel(each -> true, "autopilot.window has changed"));
         }
-        if (run.isStalled() && DutyReport.holdOf(run.duty(), view).isEmpty()) {
+        if (run.isStalled() && planner.replansBlockedMoves() && DutyReport.holdOf(run.duty(), view).isEmpty()) {
             cancels.add(run.cancel(
                     each -> each.step() == Step.BLOCKED || each.step() == Step.QUEUED,
                     "they make no progress, and are planned again"));

@@ -16,6 +16,11 @@ interface DutyPlanner {
     /** The open moves of this duty's reassignment whose reason has ended, or whose receiver is gone or too full. */
     List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running);
 
+    /** Whether moves that are blocked for long are cancelled and planned again. */
+    default boolean replansBlockedMoves() {
+        return true;
+    }
+
     /**
      * What a duty would do now.
      *

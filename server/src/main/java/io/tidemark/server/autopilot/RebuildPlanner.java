@@ -4,6 +4,7 @@ import io.tidemark.client.reassign.Plan;
 import io.tidemark.coordination.internal.AutopilotView;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,11 @@ record RebuildPlanner(MoveLimits limits) implements DutyPlanner {
                         && reading.layout().brokers().containsKey(id)
                         // A broker that keeps crashing must not discard the copy at each start.
                         && partition.state().isr().contains(id)));
+    }
+
+    @Override
+    public boolean replansBlockedMoves() {
+        return limits.rules().keeps(SafetyRule.DEAD_TARGET_IS_REPLANNED);
     }
 
     /** The partitions that were not planned, and that no move will repair. */

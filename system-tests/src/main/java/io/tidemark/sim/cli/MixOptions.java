@@ -80,6 +80,12 @@ final class MixOptions {
     private int mirroredOneIn = Mix.ORDINARY.mirroredOneIn();
 
     @Option(
+            names = "--autopilot-one-in",
+            paramLabel = "N",
+            description = "in one run in N the autopilot moves replicas; 0 for none; default: 25")
+    private int autopilotOneIn = Mix.ORDINARY.autopilotOneIn();
+
+    @Option(
             names = "--sequence",
             paramLabel = "NAME",
             description = "play these faults instead of drawn ones: ${COMPLETION-CANDIDATES}")
@@ -111,6 +117,9 @@ final class MixOptions {
         if (mirroredOneIn < 0) {
             throw new ParameterException(command.commandLine(), "--mirrored-one-in must not be negative");
         }
+        if (autopilotOneIn < 0) {
+            throw new ParameterException(command.commandLine(), "--autopilot-one-in must not be negative");
+        }
         return new Mix(
                 families(),
                 steps,
@@ -119,7 +128,8 @@ final class MixOptions {
                 groupsOneIn,
                 transactionsOneIn,
                 tieredOneIn,
-                mirroredOneIn);
+                mirroredOneIn,
+                autopilotOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */
@@ -152,6 +162,9 @@ final class MixOptions {
         }
         if (mix.mirroredOneIn() != Mix.ORDINARY.mirroredOneIn()) {
             words.add("--mirrored-one-in " + mix.mirroredOneIn());
+        }
+        if (mix.autopilotOneIn() != Mix.ORDINARY.autopilotOneIn()) {
+            words.add("--autopilot-one-in " + mix.autopilotOneIn());
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {

@@ -2,6 +2,7 @@ package io.tidemark.sim.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tidemark.sim.autopilot.AutopilotCoverage;
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.mirror.MirrorCoverage;
 import io.tidemark.sim.run.RunCounts;
@@ -57,6 +58,7 @@ final class ReportText {
         addCounts(lines, sum.transactions(), TxnCoverage.values(), TxnCoverage::text);
         addCounts(lines, sum.tiers(), TierCoverage.values(), TierCoverage::text);
         addCounts(lines, sum.mirrors(), MirrorCoverage.values(), MirrorCoverage::text);
+        addCounts(lines, sum.autopilot(), AutopilotCoverage.values(), AutopilotCoverage::text);
         if (sum.quotas().runs() > 0) {
             lines.add("in all: " + sum.quotas().runs() + " runs with quotas, "
                     + sum.quotas().throttledProduce() + " with a throttled produce, "
@@ -98,6 +100,9 @@ final class ReportText {
         JsonObject mirrors = new JsonObject();
         report.sum().mirrors().forEach((what, count) -> mirrors.addProperty(what.name(), count));
         json.add("mirrors", mirrors);
+        JsonObject autopilot = new JsonObject();
+        report.sum().autopilot().forEach((what, count) -> autopilot.addProperty(what.name(), count));
+        json.add("autopilot", autopilot);
         JsonObject quotas = new JsonObject();
         quotas.addProperty("runs", report.sum().quotas().runs());
         quotas.addProperty("throttledProduce", report.sum().quotas().throttledProduce());

@@ -74,7 +74,8 @@ record SearchSpace(Plans plans, Predicate<SimPlan> condition) {
                 mix.groupsOneIn(),
                 mix.transactionsOneIn(),
                 mix.tieredOneIn(),
-                mix.mirroredOneIn());
+                mix.mirroredOneIn(),
+                mix.autopilotOneIn());
         return new SearchSpace(plans.with(other), condition);
     }
 }

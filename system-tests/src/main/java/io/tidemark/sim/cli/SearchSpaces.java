@@ -82,6 +82,20 @@ final class SearchSpaces {
             case UNRESPONSIVE_LEADER_REPLACED -> PLAIN.steps(1).having("at 150ms (isolate|unreachable) leader");
             case SLOW_KEEPS_TWO_COPIES -> PLAIN.steps(1).having("slow 10ms", "at 0ms min-isr");
             case CLOCK_IS_CHECKED -> PLAIN.having("wrong-clock");
+            default -> ofMoves(rule);
+        };
+    }
+
+    private static SearchSpace ofMoves(SafetyRule rule) {
+        return switch (rule) {
+            case ADVICE_CHANGES_NOTHING -> SearchSpace.of(RareSequence.REBUILD_TURNED_OFF);
+            case HOLD_STOPS_MOVES -> SearchSpace.of(RareSequence.UPGRADE_IN_REBUILD);
+            case GONE_BY_MONOTONIC_TIME -> SearchSpace.of(RareSequence.CLOCK_JUMPS_IN_OUTAGE);
+            case OPERATOR_GOES_FIRST -> SearchSpace.of(RareSequence.OPERATOR_JOINS_REBUILD);
+            case DEAD_TARGET_IS_REPLANNED -> SearchSpace.of(RareSequence.RECEIVER_IS_LOST);
+            case REPAIR_KEEPS_NEW_COPY -> SearchSpace.of(RareSequence.SECOND_LOSS_IN_RELIEF);
+            case PLAN_COUNTS_LOCAL_SIZE -> SearchSpace.of(RareSequence.NO_ROOM_FOR_LOCAL_LOG);
+            case RATE_SURVIVES_LEADER_CHANGE -> SearchSpace.of(RareSequence.LEADER_RETURNS_BEFORE_TUNING);
             default -> PLAIN;
         };
     }
@@ -222,6 +236,6 @@ final class SearchSpaces {
     private static SearchSpace workloads(int groups, int transactions, int tiers, int mirrors) {
         Mix mix = Mix.ORDINARY;
         return SearchSpace.of(new Mix(
-                mix.families(), mix.steps(), mix.rules(), mix.truncation(), groups, transactions, tiers, mirrors));
+                mix.families(), mix.steps(), mix.rules(), mix.truncation(), groups, transactions, tiers, mirrors, 0));
     }
 }

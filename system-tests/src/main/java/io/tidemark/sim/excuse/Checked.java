@@ -1,5 +1,6 @@
 package io.tidemark.sim.excuse;
 
+import io.tidemark.sim.plan.FleetPlan;
 import io.tidemark.sim.plan.MirrorFault;
 import io.tidemark.sim.plan.MirrorPlan;
 import io.tidemark.sim.plan.SimPlan;
@@ -27,7 +28,10 @@ public enum Checked {
     MIRROR_SWITCHES("switches keep each record once (M3)"),
     MIRROR_OFFSETS("copied offsets and moves (M5)"),
     MIRROR_POSITIONS("ids, epochs and positions in mirrors (M7)"),
-    MIRRORS_SETTLE("mirrors settle (M8)");
+    MIRRORS_SETTLE("mirrors settle (M8)"),
+    AUTOPILOT_MOVES("the autopilot's moves (A1 to A5)"),
+    TUNING_ENDS("tuning ends (A6)"),
+    REPAIRS_DONE("repairs are done (A7)");
 
     private final String text;
 
@@ -49,6 +53,8 @@ public enum Checked {
             case TXN_OFFSETS ->
                 plan.transactions().stream()
                         .anyMatch(client -> client instanceof TxnClientPlan.Writer writer && writer.commitsOffsets());
+            case AUTOPILOT_MOVES, REPAIRS_DONE -> plan.fleet().isPresent();
+            case TUNING_ENDS -> FleetPlan.isSteady(plan);
             case TIER_READS, TIERS_SETTLE -> plan.tiering().isPresent();
             case MIRROR_COPIES, MIRROR_WRITES, MIRROR_POSITIONS, MIRRORS_SETTLE ->
                 plan.mirroring().isPresent();

@@ -94,7 +94,7 @@ final class LinkOperator {
                 groups,
                 false,
                 new TreeMap<>(),
-                cluster.brokerIds().size(),
+                cluster.replicationFactor(),
                 configs);
         var unused = loop.scheduleEvery(TICK, this::tick);
     }

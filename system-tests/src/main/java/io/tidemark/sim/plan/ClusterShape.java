@@ -141,6 +141,10 @@ public record ClusterShape(
         };
     }
 
+    ClusterShape withBrokers(int count) {
+        return new ClusterShape(count, minInsyncReplicas, flush, truncation, logs, times);
+    }
+
     ClusterShape withUnresponsiveMs(int ms) {
         return with(new Times(times.sessionMs, times.lagMs, times.checkpointMs, times.detection, ms));
     }

@@ -95,6 +95,10 @@ public final class FaultMix {
             return RestoreSequence.draw(seed, mix.rules());
         }
         SeededRandomness chance = new SeededRandomness(seed).fork("plan");
+        return AutopilotMix.over(withoutFleet(seed, mix, chance), mix, chance.fork("autopilot"));
+    }
+
+    private static SimPlan withoutFleet(long seed, Mix mix, SeededRandomness chance) {
         ClusterShape shape = shape(chance.fork("shape"), mix);
         Draw draw = new Draw(chance.fork("faults"), shape);
         List<Kind> kinds = KINDS.stream()

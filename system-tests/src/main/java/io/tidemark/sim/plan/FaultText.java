@@ -73,9 +73,17 @@ public final class FaultText {
         readers.put("undrain", w -> new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, w.number(1, MOST_BROKERS)));
         List.of(MoveRequest.Plain.values()).forEach(plain -> readers.put(plain.text(), w -> plain));
         readers.put("reassignment", w -> w.oneOf(MoveRequest.Alter.values(), MoveRequest.Alter::word));
+        fleet(readers);
         tiers(readers);
         mirrors(readers);
         return Collections.unmodifiableSortedMap(readers);
+    }
+
+    private static void fleet(SortedMap<String, Function<Words, SimFault>> readers) {
+        readers.put("lose", w -> new FleetFault.Lose(w.target()));
+        readers.put("add", w -> new FleetFault.Add(w.target()));
+        readers.put("install", w -> new FleetFault.Install(w.target(), w.number("build", 0, MOST)));
+        readers.put("fill-disk", w -> new FleetFault.FillDisk(w.target(), w.number("percent", 0, 100)));
     }
 
     private static void tiers(SortedMap<String, Function<Words, SimFault>> readers) {

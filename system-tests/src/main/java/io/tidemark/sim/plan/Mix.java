@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param transactionsOneIn the same for transactions
  * @param tieredOneIn the same for tiered topics
  * @param mirroredOneIn the same for a topic that is a mirror
+ * @param autopilotOneIn the same for a fleet in which the autopilot moves replicas
  */
 public record Mix(
         SortedSet<FaultFamily> families,
@@ -27,7 +28,8 @@ public record Mix(
         int groupsOneIn,
         int transactionsOneIn,
         int tieredOneIn,
-        int mirroredOneIn) {
+        int mirroredOneIn,
+        int autopilotOneIn) {
     /** The ordinary mix: every family, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.allOf(FaultFamily.class)),
@@ -37,7 +39,8 @@ public record Mix(
             10,
             10,
             3,
-            8);
+            8,
+            25);
 
     /** Flipped bits among faults that lose no data, so that a damaged replica has sound ones beside it. */
     public static final Mix DAMAGE = new Mix(
@@ -47,9 +50,9 @@ public record Mix(
             SafetyRules.ALL,
             TruncationMode.LEADER_EPOCH);
 
-    /** Without groups, transactions, tiered topics and mirrors. */
+    /** Without groups, transactions, tiered topics, mirrors and fleets. */
     public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-        this(families, steps, rules, truncation, 0, 0, 0, 0);
+        this(families, steps, rules, truncation, 0, 0, 0, 0, 0);
     }
 
     public Mix {
@@ -62,27 +65,32 @@ public record Mix(
     /** The same under other rules. */
     public Mix with(SafetyRules otherRules) {
         return new Mix(
-                families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn);
+                families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, autopilotOneIn);
     }
 
     /** The same with transactions in one plan in so many. */
     public Mix withTransactionsOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn);
+        return new Mix(families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn, autopilotOneIn);
     }
 
     /** The same with tiered topics in one plan in so many. */
     public Mix withTieredOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, plans, mirroredOneIn);
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, plans, mirroredOneIn, autopilotOneIn);
     }
 
     /** The same with a mirror in one plan in so many. */
     public Mix withMirroredOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans);
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans, autopilotOneIn);
+    }
+
+    /** The same with a fleet in one plan in so many. */
+    public Mix withAutopilotOneIn(int plans) {
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, plans);
     }
 
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
         return new Mix(
-                families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn);
+                families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, autopilotOneIn);
     }
 }

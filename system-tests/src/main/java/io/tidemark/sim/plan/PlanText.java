@@ -20,6 +20,7 @@ import java.util.Optional;
  * tiering part 400 block 150 page 3 catch-up 900 cache 8192 upload 50ms local 1 0ms
  * mirror-of kafka-4 first-epoch 0 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
  * autopilot on gone 1000ms settle 500ms throttle 5000 silence 0ms slow 0ms
+ * fleet spares 1 disk 200000 cargo on 1 2 bytes 4000 rate 0
  * without FETCH_IN_ONE_EPOCH                            # a planted fault; any number of these
  * client 0 acks all idempotence off partition 0 rate 5  # records a second
  * quota at 100ms each client produce 300 fetch 0        # bytes a second; 0 for no quota
@@ -67,6 +68,7 @@ public final class PlanText {
         plan.tiering().ifPresent(tiering -> line(text, tiering.text()));
         plan.mirroring().ifPresent(mirroring -> line(text, mirroring.text()));
         plan.autopilot().ifPresent(autopilot -> line(text, autopilot.text()));
+        plan.fleet().ifPresent(fleet -> line(text, fleet.text()));
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
@@ -120,6 +122,7 @@ public final class PlanText {
         private Optional<TierPlan> tiering = Optional.empty();
         private Optional<MirrorPlan> mirroring = Optional.empty();
         private Optional<AutopilotPlan> autopilot = Optional.empty();
+        private Optional<FleetPlan> fleet = Optional.empty();
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
@@ -137,7 +140,8 @@ public final class PlanText {
                     quotas,
                     tiering,
                     mirroring,
-                    autopilot);
+                    autopilot,
+                    fleet);
         }
 
         void read(Words words) {
@@ -153,6 +157,8 @@ public final class PlanText {
                 mirroring = Optional.of(MirrorPlan.read(words));
             } else if (words.take("autopilot")) {
                 autopilot = Optional.of(AutopilotPlan.read(words));
+            } else if (words.take("fleet")) {
+                fleet = Optional.of(FleetPlan.read(words));
             } else if (words.take("without")) {
                 waived.add(words.oneOf(SafetyRule.values(), SafetyRule::name));
             } else if (words.take("client")) {

@@ -154,6 +154,59 @@ public enum RareSequence {
             at 600ms store full 2 for 600ms
             """),
 
+    /** The mode is turned off while a lost broker is rebuilt. */
+    REBUILD_TURNED_OFF(rebuild() + """
+            at 2000ms autopilot-mode off
+            """),
+    /** An upgrade begins meanwhile. */
+    UPGRADE_IN_REBUILD(rebuild() + """
+            at 1900ms install 5 build 1
+            at 1900ms add 5
+            """),
+    /** The controller's wall clock jumps ahead before the broker is gone. */
+    CLOCK_JUMPS_IN_OUTAGE(rebuild() + """
+            at 850ms wall-jump controller by 9s
+            """),
+    /** An operator wants the partition that is being rebuilt. */
+    OPERATOR_JOINS_REBUILD(rebuild() + """
+            at 2000ms reassign-all 1 2 throttle 0
+            """),
+    /** The broker that gets the new copy is lost too. */
+    RECEIVER_IS_LOST(rebuild() + """
+            at 2000ms lose receiver
+            at 2000ms add 5
+            """),
+    /** A replica dies while another leaves a full disk, and the move is cancelled when its new copy is in sync. */
+    SECOND_LOSS_IN_RELIEF("""
+            brokers 4 session 600ms lag 400ms
+            autopilot repair gone 3s throttle 8000
+            fleet spares 0 disk 200000 cargo on 1 2 3 bytes 12000 rate 0
+            length 4800ms
+            at 0ms fill-disk 2 percent 85
+            at 700ms lose 3
+            """),
+    /** The only broker that could take a tiered replica has room for its tail, but not for its local log. */
+    NO_ROOM_FOR_LOCAL_LOG("""
+            brokers 4 session 600ms lag 400ms
+            tiering part 4000 block 400 page 3 catch-up 900 cache 8192 upload 100ms local 100000 0ms
+            autopilot repair gone 1s
+            fleet spares 1 disk 100000
+            client 100 acks all idempotence on partition 0 rate 200
+            length 2800ms
+            at 0ms fill-disk 4 percent 86
+            at 0ms add 4
+            at 800ms lose 3
+            """),
+    /** Two brokers send the same, and one's partition changes its leader and back just before tuning begins. */
+    LEADER_RETURNS_BEFORE_TUNING("""
+            brokers 3 session 6s lag 2s
+            autopilot on throttle 1000
+            fleet spares 0 disk 100000000 cargo on 1 2 bytes 0 rate 1000 cargo on 1 2 bytes 0 rate 500 cargo on 2 3 bytes 0 rate 1500 cargo on 3 1 bytes 0 rate 0
+            length 73s
+            at 71300ms drain 2
+            at 71400ms undrain 2
+            at 71450ms elect-preferred
+            """),
     /** The source's response to a mirror's new leader has one wrong offset. */
     WRONG_EPOCH_END("""
             brokers 3 session 600ms lag 400ms
@@ -170,6 +223,17 @@ public enum RareSequence {
 
     RareSequence(String statements) {
         this.statements = statements;
+    }
+
+    /** Broker 3 is lost, and its cargo is being copied from about 1.8 s on. */
+    private static String rebuild() {
+        return """
+                brokers 5 session 600ms lag 400ms
+                autopilot repair gone 1s throttle 8000
+                fleet spares 1 disk 200000 cargo on 1 2 3 bytes 12000 rate 0
+                length 2400ms
+                at 0ms lose 3
+                """;
     }
 
     private static String producers(int count, String protocol) {

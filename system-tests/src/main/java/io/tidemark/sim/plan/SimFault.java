@@ -13,6 +13,7 @@ public sealed interface SimFault
                 OperatorRequest,
                 MoveRequest,
                 TierFault,
+                FleetFault,
                 MirrorFault {
     FaultFamily family();
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param tiering empty if brokers have no store
  * @param mirroring empty unless the topic is a mirror; then there are no clients, members or transactions
  * @param autopilot empty if it has its default settings
+ * @param fleet empty if all brokers start together, and hold the main topic
  */
 public record SimPlan(
         long seed,
@@ -39,7 +40,8 @@ public record SimPlan(
         List<QuotaStep> quotas,
         Optional<TierPlan> tiering,
         Optional<MirrorPlan> mirroring,
-        Optional<AutopilotPlan> autopilot) {
+        Optional<AutopilotPlan> autopilot,
+        Optional<FleetPlan> fleet) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -60,6 +62,7 @@ public record SimPlan(
                 1,
                 0,
                 List.of(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -138,6 +141,11 @@ public record SimPlan(
         return with(copy -> copy.autopilot = other);
     }
 
+    /** The same with another fleet. */
+    public SimPlan withFleet(Optional<FleetPlan> other) {
+        return with(copy -> copy.fleet = other);
+    }
+
     /** The same on another cluster. */
     public SimPlan withShape(ClusterShape other) {
         return with(copy -> copy.shape = other);
@@ -162,6 +170,7 @@ public record SimPlan(
         Optional<TierPlan> tiering = SimPlan.this.tiering;
         Optional<MirrorPlan> mirroring = SimPlan.this.mirroring;
         Optional<AutopilotPlan> autopilot = SimPlan.this.autopilot;
+        Optional<FleetPlan> fleet = SimPlan.this.fleet;
 
         SimPlan plan() {
             return new SimPlan(
@@ -178,7 +187,8 @@ public record SimPlan(
                     quotas,
                     tiering,
                     mirroring,
-                    autopilot);
+                    autopilot,
+                    fleet);
         }
     }
 }

@@ -24,7 +24,9 @@ public sealed interface Target {
         /** Leads the partition of the offsets topic that has the group {@code a}. */
         COORDINATOR,
         /** Leads the transaction topic. */
-        TXN_COORDINATOR;
+        TXN_COORDINATOR,
+        /** Is being added to the first partition that moves. */
+        RECEIVER;
 
         @Override
         public String text() {

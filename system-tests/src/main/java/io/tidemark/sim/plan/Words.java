@@ -78,7 +78,7 @@ public final class Words {
         String word = next("a host or a role");
         return Target.parse(word)
                 .orElseThrow(
-                        () -> expected("a host, leader, follower, controller, coordinator or txn-coordinator", word));
+                        () -> expected("a host, leader, follower, controller, coordinator, txn-coordinator or receiver", word));
     }
 
     /** True if the next word is a host or a role. */

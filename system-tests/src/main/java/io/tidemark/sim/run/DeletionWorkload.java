@@ -117,7 +117,7 @@ final class DeletionWorkload {
         configs.put("cleanup.policy", "compact");
         configs.put("segment.bytes", "1024");
         configs.put("min.insync.replicas", Integer.toString(plan.shape().minInsyncReplicas()));
-        cluster.createTopic(new TopicSpec(KEYS.topic(), 1, cluster.brokerIds().size(), configs));
+        cluster.createTopic(new TopicSpec(KEYS.topic(), 1, cluster.replicationFactor(), configs));
     }
 
     /** Has the internal topics created, and stores what a replica is left with that has missed a member's tombstone, and a later version's records. */
@@ -253,7 +253,7 @@ final class DeletionWorkload {
 
     /** A replica that has lost its end, or is new, may be behind what the others forgot when it had everything. */
     private boolean keepsAllCopies() {
-        return plan.faults().stream()
+        return plan.fleet().isEmpty() && plan.faults().stream()
                 .map(TimedFault::fault)
                 .noneMatch(fault -> fault instanceof DiskFault.PowerLoss
                         || fault instanceof DiskFault.Wipe

@@ -11,9 +11,11 @@ import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.TimeSearches;
 import io.tidemark.sim.autopilot.AutopilotSwitch;
+import io.tidemark.sim.autopilot.Fleet;
 import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.DiskFault;
+import io.tidemark.sim.plan.FleetFault;
 import io.tidemark.sim.plan.MirrorFault;
 import io.tidemark.sim.plan.MoveRequest;
 import io.tidemark.sim.plan.NetworkFault;
@@ -42,6 +44,7 @@ final class FaultStriker {
     private final SimCluster cluster;
     private final Optional<TierWorkload> tiers;
     private final Optional<MirrorWorkload> mirrors;
+    private final Optional<Fleet> fleet;
     private final ClusterLevers levers;
     private final Roles roles;
     private final Reassigner reassigner;
@@ -54,19 +57,22 @@ final class FaultStriker {
     private int cuts;
     private int others;
 
-    FaultStriker(SimWorld world, SimCluster cluster, Optional<TierWorkload> tiers, Optional<MirrorWorkload> mirrors) {
+    FaultStriker(SimWorld world, SimCluster cluster, Optional<TierWorkload> tiers, Optional<MirrorWorkload> mirrors, Optional<Fleet> fleet) {
+        this.fleet = fleet;
         this.tiers = tiers;
         this.mirrors = mirrors;
         this.world = world;
         this.cluster = cluster;
         this.levers = new ClusterLevers(cluster);
-        this.reassigner = new Reassigner(cluster);
+        this.reassigner = new Reassigner(cluster, fleet.map(Fleet::listener).orElse(Reassigner.Listener.NONE));
         this.backups = new SimZooKeeperBackups(cluster);
         this.roles = new Roles(cluster, levers);
         this.links = new TroubledLinks(cluster::disturb);
         this.serving = new ServingCheck(cluster, levers, roles);
         // A mirror begins leader epochs for reasons of its own, so no fault is alone.
         mirrors.ifPresent(workload -> serving.end());
+        // So do the autopilot's moves.
+        fleet.ifPresent(machines -> serving.end());
     }
 
     /** Sets the timers of all faults, from this moment on. */
@@ -112,6 +118,7 @@ final class FaultStriker {
         world.note(() -> "fault: " + fault.text());
         serving.before(fault);
         backups.witnesses().before(fault);
+        fleet.ifPresent(machines -> machines.before(fault));
         if (fault instanceof NetworkFault network) {
             onNetwork(network);
         } else if (fault instanceof ProcessFault process) {
@@ -126,6 +133,11 @@ final class FaultStriker {
             onRequest(request);
         } else if (fault instanceof MoveRequest request) {
             onMove(request);
+        } else if (fault instanceof FleetFault change) {
+            fleet.ifPresent(machines -> roles.broker(change.who()).ifPresent(id -> {
+                others++;
+                machines.strike(change, id);
+            }));
         } else if (fault instanceof TierFault tier) {
             tiers.ifPresent(workload -> onTier(tier, workload));
         } else if (fault instanceof MirrorFault mirror) {

@@ -4,6 +4,7 @@ import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.plan.Target;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 
 /** Finds out who is meant at the moment when a fault strikes. */
@@ -25,6 +26,11 @@ public final class Roles {
             case LEADER -> leader();
             case CONTROLLER -> levers.controller();
             case FOLLOWER -> follower();
+            case RECEIVER ->
+                cluster.checks().partitions().stream()
+                        .flatMap(each -> Objects.requireNonNull(cluster.checks().recorded(each)).movement().adding().stream())
+                        .mapToInt(Integer::intValue)
+                        .findFirst();
             case COORDINATOR ->
                 cluster.leader(SimCluster.offsetsOf("a")).map(OptionalInt::of).orElseGet(OptionalInt::empty);
             case TXN_COORDINATOR ->

@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.autopilot.AutopilotCoverage;
 import io.tidemark.sim.excuse.Judged;
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.mirror.MirrorCoverage;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
  * @param quotas runs with them, and those in which they held a request back
  * @param tiers what happened to tiered topics
  * @param mirrors the same for mirrors
+ * @param autopilot the same for the autopilot's moves
  */
 public record RunCounts(
         long events,
@@ -45,7 +47,8 @@ public record RunCounts(
         long fromFollowers,
         QuotaCounts quotas,
         SortedMap<TierCoverage, Long> tiers,
-        SortedMap<MirrorCoverage, Long> mirrors) {
+        SortedMap<MirrorCoverage, Long> mirrors,
+        SortedMap<AutopilotCoverage, Long> autopilot) {
     /** Nothing happened yet. */
     public static final RunCounts NONE = new RunCounts(
             0,
@@ -62,6 +65,7 @@ public record RunCounts(
             new TreeMap<>(),
             0,
             QuotaCounts.NONE,
+            new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>());
 
@@ -83,7 +87,8 @@ public record RunCounts(
                 fromFollowers + other.fromFollowers,
                 quotas.plus(other.quotas),
                 sum(tiers, other.tiers),
-                sum(mirrors, other.mirrors));
+                sum(mirrors, other.mirrors),
+                sum(autopilot, other.autopilot));
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.autopilot.AutopilotCoverage;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.mirror.MirrorCoverage;
@@ -79,6 +80,7 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
                     .filter(what -> !sum.mirrors().containsKey(what))
                     .forEach(what -> missed.add("no " + what.text()));
         }
+        missed.addAll(AutopilotCoverage.missed(sum.autopilot()));
         if (sum.quotas().runs() >= RUNS_FOR_COVERAGE
                 && Math.min(sum.quotas().throttledProduce(), sum.quotas().throttledFetch()) == 0) {
             missed.add("no throttled produce, or no throttled fetch");

@@ -12,6 +12,7 @@ import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Topics;
 import io.tidemark.sim.Trace;
 import io.tidemark.sim.autopilot.AutopilotSwitch;
+import io.tidemark.sim.autopilot.Fleet;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.ClientObserver;
 import io.tidemark.sim.client.ClientSite;
@@ -64,6 +65,7 @@ public final class SimRun {
     private final SimCluster cluster;
     private final Optional<TierWorkload> tiers;
     private final Optional<MirrorWorkload> mirrors;
+    private final Optional<Fleet> fleet;
     private final Topics topics;
     private final ClientSite site;
     private final FaultStriker striker;
@@ -87,7 +89,8 @@ public final class SimRun {
         this.tiers = plan.tiering().map(tiering -> new TierWorkload(cluster, store.orElseThrow(), tiering, racks));
         this.topics = tiers.map(TierWorkload::topics).orElseGet(() -> Topics.untiered(cluster));
         this.mirrors = plan.mirroring().map(mirroring -> new MirrorWorkload(cluster, plan, tiers));
-        this.striker = new FaultStriker(world, cluster, tiers, mirrors);
+        this.fleet = plan.fleet().map(machines -> new Fleet(cluster, plan, racks));
+        this.striker = new FaultStriker(world, cluster, tiers, mirrors, fleet);
         this.quotas = new SimQuotas(world, cluster.hosts(), plan.quotas());
         this.site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging, racks, quotas);
         this.workload = workload(site, plan.clients());
@@ -165,6 +168,7 @@ public final class SimRun {
             transactions.configure(plan);
             cluster.startAll(STARTED);
             plan.autopilot().ifPresent(autopilot -> AutopilotSwitch.configure(cluster, autopilot));
+            fleet.ifPresent(Fleet::prepare);
             tiers.ifPresent(TierWorkload::prepare);
             mirrors.ifPresentOrElse(this::playMirror, this::play);
         } catch (NotJudgedException e) {
@@ -196,7 +200,7 @@ public final class SimRun {
         topics.create(new TopicSpec(
                 SimCluster.PARTITION.topic(),
                 partitions(plan.clients()),
-                plan.shape().brokers(),
+                cluster.replicationFactor(),
                 configs(plan.shape())));
         deletions.ifPresent(DeletionWorkload::createTopic);
         if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.EarlyBackup)) {
@@ -212,6 +216,7 @@ public final class SimRun {
         }
         deletions.ifPresent(DeletionWorkload::prepare);
         striker.begin(plan.faults());
+        fleet.ifPresent(Fleet::start);
         quotas.start();
         deletions.ifPresent(DeletionWorkload::start);
         workload.start();
@@ -225,6 +230,7 @@ public final class SimRun {
         deletions.ifPresent(DeletionWorkload::stop);
         striker.end();
         cluster.healAndStart(LONGEST_DRAIN);
+        fleet.ifPresent(Fleet::finish);
         striker.repairDamage();
         tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
         drainAndJudge();
@@ -233,6 +239,7 @@ public final class SimRun {
     private void playMirror(MirrorWorkload mirror) {
         mirror.prepare(configs(plan.shape()));
         striker.begin(plan.faults());
+        fleet.ifPresent(Fleet::start);
         mirror.start(site);
         tiers.ifPresent(TierWorkload::start);
         cluster.run(Duration.ofMillis(plan.lengthMs()));
@@ -240,6 +247,7 @@ public final class SimRun {
         striker.end();
         mirror.stop();
         cluster.healAndStart(LONGEST_DRAIN);
+        fleet.ifPresent(Fleet::finish);
         striker.repairDamage();
         tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
         cluster.await(
@@ -342,6 +350,7 @@ public final class SimRun {
                 followerReads.records(),
                 quotas.counts(),
                 tiers.map(TierWorkload::counts).orElseGet(TreeMap::new),
-                mirrors.map(MirrorWorkload::counts).orElseGet(TreeMap::new));
+                mirrors.map(MirrorWorkload::counts).orElseGet(TreeMap::new),
+                fleet.map(Fleet::counts).orElseGet(TreeMap::new));
     }
 }

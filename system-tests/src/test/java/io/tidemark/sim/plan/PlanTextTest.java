@@ -78,6 +78,10 @@ final class PlanTextTest {
             MoveRequest.Plain.RESIGN,
             MoveRequest.Alter.HARD_PAUSE,
             new TierFault.Outage(SimStore.Outage.HUNG, Optional.of(TWO), 80),
+            new FleetFault.Lose(Target.Role.RECEIVER),
+            new FleetFault.Add(TWO),
+            new FleetFault.Install(TWO, 1),
+            new FleetFault.FillDisk(TWO, 85),
             new TierFault.Trim(500),
             TierFault.Change.STOP_COPYING,
             new MirrorFault.AtSource(MirrorFault.Trouble.STALE, 90),
@@ -160,7 +164,7 @@ final class PlanTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             seed many                              | a number
-            at 10ms crash nobody down 5ms          | a host, leader, follower, controller, coordinator or txn-coordinator
+            at 10ms crash nobody down 5ms          | a host, leader, follower, controller, coordinator, txn-coordinator or receiver
             at 10ms crash 1                        | "down"
             at 10ms crash 1 down 5                 | a time
             at 10ms crash 1 down 5ms again         | the end

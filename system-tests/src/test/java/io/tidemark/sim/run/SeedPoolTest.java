@@ -132,6 +132,7 @@ final class SeedPoolTest {
                 0,
                 QuotaCounts.NONE,
                 new TreeMap<>(),
+                new TreeMap<>(),
                 new TreeMap<>());
 
         // then
@@ -177,6 +178,7 @@ final class SeedPoolTest {
                         new TreeMap<>(),
                         0,
                         QuotaCounts.NONE,
+                new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>()),
                 seed);

@@ -1,0 +1,84 @@
+package io.tidemark.sim.autopilot;
+
+import io.tidemark.model.AutopilotStatus.Duty;
+import io.tidemark.model.PartitionState;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.client.Racks;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds a repair that has a place and no hold, in a healed cluster whose lost brokers are still away (A7).
+ *
+ * @param rebuilding the brokers whose rebuild this controller has seen open; they count towards no mass outage
+ */
+record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks racks, boolean isCargoPinned, SortedSet<Integer> rebuilding) {
+    /** A place is certain only this far below the limit, and a disk only this far above its own. */
+    private static final int MARGIN_PERCENT = 2;
+
+    /** In words; empty if none is due. */
+    Optional<String> first() {
+        if (stored.waitsForRestore() || isMassOutage()) {
+            return Optional.empty();
+        }
+        return stored.states().values().stream().filter(this::canMove).flatMap(state -> due(state).map(what -> what + ": " + state).stream()).findFirst();
+    }
+
+    private Optional<String> due(PartitionState state) {
+        List<Integer> origin = state.replicas().subList(0, state.replicationFactor());
+        if (state.movement().adding().stream().anyMatch(this::isGone)) {
+            return Optional.of("a move waits for a lost broker");
+        }
+        if (origin.stream().anyMatch(this::isGone) && places(state, Duty.REBUILD).findAny().isPresent()) {
+            return Optional.of("a lost replica is not rebuilt");
+        }
+        if (!state.isrIds().containsAll(origin) || (isCargoPinned && state.partition().topic().equals(CargoWriter.TOPIC))) {
+            return Optional.empty();
+        }
+        for (int id : origin) {
+            boolean isFull = disks.percent(id, 0) > DiskCheck.RELIEVED_ABOVE_PERCENT + MARGIN_PERCENT && disks.sizes(state).allMatch(bytes -> bytes > 0);
+            if (isFull && !stored.isDrained(id) && places(state, Duty.DISK).anyMatch(place -> gainedRacks(origin, id, place) >= 0)) {
+                return Optional.of("the disk of broker " + id + " is not relieved");
+            }
+            if (isCalm() && places(state, Duty.RACKS).anyMatch(place -> gainedRacks(origin, id, place) > 0)) {
+                return Optional.of("a partition could be in more racks");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A copy needs a sound leader, and an operator's move goes first. */
+    private boolean canMove(PartitionState state) {
+        return state.hasLeader()
+                && !cluster.checks().isLastCopyDamaged(state.partition())
+                && stored.openMove(state.partition()).filter(move -> move.duty().isEmpty()).isEmpty();
+    }
+
+    private Stream<Integer> places(PartitionState state, Duty duty) {
+        long bytes = disks.sizes(state).max().orElse(0);
+        return cluster.brokerIds().stream()
+                .filter(id -> !cluster.machine(id).isAway() && !stored.isDrained(id))
+                .filter(id -> !state.isReplica(id) || state.movement().adding().contains(id))
+                .filter(id -> disks.percent(id, bytes) < DiskCheck.limitPercent(duty) - MARGIN_PERCENT);
+    }
+
+    private long gainedRacks(List<Integer> origin, int leaving, int coming) {
+        return origin.stream().map(id -> racks.of(id == leaving ? coming : id)).distinct().count() - origin.stream().map(racks::of).distinct().count();
+    }
+
+    private boolean isGone(int brokerId) {
+        return cluster.machine(brokerId).isAway() && !stored.isDrained(brokerId);
+    }
+
+    private boolean isMassOutage() {
+        return stored.holders().filter(id -> cluster.machine(id).isAway() && !rebuilding.contains(id)).count() >= 2;
+    }
+
+    private boolean isCalm() {
+        return stored.policy().drained().isEmpty()
+                && stored.openMoves().allMatch(move -> move.duty().isPresent())
+                && stored.states().values().stream().allMatch(state -> state.hasLeader() && state.isrIds().containsAll(state.replicas().subList(0, state.replicationFactor())));
+    }
+}
