@@ -215,6 +215,18 @@ public enum SafetyRule {
      */
     UNRESPONSIVE_LEADER_REPLACED("I24", "leader that cannot serve stays"),
 
+    /** A silent broker is demoted only in the modes that ask for it. Without it an upgrade changes how a cluster fails over. */
+    ADVICE_DEMOTES_NO_SILENT("A1", "silent broker is demoted in the mode advise"),
+
+    /** A broker's own pause confirms no report of silence. Without it the broker acts on a report that was withdrawn meanwhile. */
+    OWN_PAUSE_IS_NO_SILENCE("A8", "observer's pause confirms a report"),
+
+    /** A broker is silent only while no other is reported. Without it a stall of shared storage shrinks the in-sync sets. */
+    SILENT_ONLY_IF_ALONE("A8", "stall of all demotes"),
+
+    /** A process is demoted for silence once an hour. Without it one with regular pauses costs a failover for each. */
+    ONE_FAST_DEMOTION("A9", "each silence demotes"),
+
     /**
      * A slow follower stays in an in-sync set that would otherwise have fewer than two members, or fewer than min ISR. Without it
      * records are acknowledged with one copy, or not at all, though no broker has failed.

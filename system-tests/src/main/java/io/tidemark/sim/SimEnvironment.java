@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import java.util.function.Predicate;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.tidemark.coordination.broker.StallWatchdog;
@@ -55,6 +56,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     private final Optional<SimLinks> links;
     private final SimProcess.Ends ends;
     private final List<String> vitalLoops;
+    private final Predicate<String> isUrgent;
     private final EventLoops flusherLoops;
     private final EventLoops slowIoLoops;
     private final LongSupplier diskClock;
@@ -88,6 +90,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
         this.links = around.links().get();
         this.ends = ends;
         vitalLoops = HealthWatchdog.vitalLoops(config);
+        isUrgent = loop -> HealthWatchdog.isUrgent(loop, config);
         flusherLoops = new SlowDiskLoops(threads, threads.randomness().fork("disk"), disk.slowness());
         slowIoLoops = new SlowDiskLoops(threads, threads.randomness().fork("slow io"), () -> Duration.ZERO);
         diskClock = new SlowIoClock(threads.clock(), threads.randomness().fork("disk clock"), disk.hasSlowIo());
@@ -99,7 +102,11 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
 
     /** Loops hang by name, so the heartbeat can have a loop of its own, where it draws no disk delay. */
     private void watch(String loop) {
-        watchdog.watchThread(loop, threads.open(loop), thread -> 0);
+        if (isUrgent.test(loop)) {
+            watchdog.watchUrgentThread(loop, threads.open(loop), thread -> 0);
+        } else {
+            watchdog.watchThread(loop, threads.open(loop), thread -> 0);
+        }
     }
 
     private EventLoops.Loop openLoop(String name) {

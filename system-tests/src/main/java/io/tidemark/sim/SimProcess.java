@@ -258,6 +258,11 @@ public final class SimProcess {
         return new GroupApi(coordinator, metadata::view, Runnable::run, threads, () -> {});
     }
 
+    /** What this broker has committed, while it is the controller. */
+    public Optional<ClusterState> controllerState() {
+        return broker == null ? Optional.empty() : broker.controller().state();
+    }
+
     /** Sends a request to this broker's controller. */
     public void ask(LongFunction<ClusterEvent.Request> request, Consumer<Answer> response) {
         broker().controller().request(request, response);

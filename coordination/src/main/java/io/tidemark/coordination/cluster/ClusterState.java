@@ -203,7 +203,8 @@ public final class ClusterState {
         return brokers.departures();
     }
 
-    SortedMap<Integer, Impairment> impairments() {
+    /** By broker id. Not part of the API. */
+    public SortedMap<Integer, Impairment> impairments() {
         return brokers.impairments();
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.coordination.controller;
 
 import io.tidemark.model.internal.FollowerTimings;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.coordination.internal.BrokerVerdicts;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
@@ -149,6 +150,10 @@ public final class ControllerLoop implements ControllerElection.Listener {
     /** Which brokers this one finds silent or slow, whether or not it is the controller. Not part of the API. */
     public BrokerVerdicts verdicts() {
         return verdicts;
+    }
+
+    SafetyRules rules() {
+        return settings.rules();
     }
 
     @Nullable

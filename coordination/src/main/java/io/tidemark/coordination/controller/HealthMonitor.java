@@ -91,7 +91,7 @@ public final class HealthMonitor {
         this.superseded = new SupersededLeaders(session, setup.replicas());
         this.store = controller.store();
         this.trials = new StoreTrials(ports.brokerId());
-        this.silent = new SilentBrokers(ports, setup, controller.verdicts(), this::afterSilenceEvaluation);
+        this.silent = new SilentBrokers(ports, setup, controller, this::afterSilenceEvaluation);
         this.slow = new SlowBrokers(controller.timings(), controller.verdicts(), ports.clock()::monotonicNs, round);
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.model.AutopilotStatus.Verdict;
 import io.tidemark.model.BrokerRegistration;
@@ -37,9 +39,14 @@ final class SilenceVerdict {
     /** By broker id, its latest process. It stays when the broker's session ends, since the process may register again. */
     private final SortedMap<Integer, Subject> subjects = new TreeMap<>();
 
+    private final SafetyRules rules;
     private AutopilotSettings settings = AutopilotSettings.DEFAULTS;
     private long roundNs;
     private long nowNs;
+
+    SilenceVerdict(SafetyRules rules) {
+        this.rules = rules;
+    }
 
     /** Since when a condition has held without a break. */
     private final class Streak {
@@ -79,7 +86,7 @@ final class SilenceVerdict {
 
         void judge(SilenceReports reports, boolean current) {
             boolean failing = reports.isFailing(broker.id());
-            boolean alone = failing && reports.areOthersWell(broker.id());
+            boolean alone = failing && (reports.areOthersWell(broker.id()) || !rules.keeps(SafetyRule.SILENT_ONLY_IF_ALONE));
             unheard.update(current && alone && reports.isUnheard(broker.id()));
             stalled.update(current && alone && reports.isStalled(broker.id()));
             if (!failing) {
@@ -111,7 +118,7 @@ final class SilenceVerdict {
             }
             demoted = demotes && reason != null && (demoted || !onProbation);
             if (demoted) {
-                onProbation = true;
+                onProbation = rules.keeps(SafetyRule.ONE_FAST_DEMOTION);
                 holdDownEndNs = nowNs + HOLD_DOWN_ROUNDS * roundNs;
             } else if (!demotes) {
                 holdDownEndNs = nowNs;
@@ -129,7 +136,7 @@ final class SilenceVerdict {
         settings = latest;
         roundNs = round(latest).toNanos();
         // A report may have been withdrawn while this process stood still.
-        boolean paused = monotonicNs - nowNs > 2 * roundNs;
+        boolean paused = monotonicNs - nowNs > 2 * roundNs && rules.keeps(SafetyRule.OWN_PAUSE_IS_NO_SILENCE);
         nowNs = monotonicNs;
         reports.brokers().forEach((id, broker) -> {
             Subject known = subjects.get(id);
@@ -137,7 +144,7 @@ final class SilenceVerdict {
                 subjects.put(id, new Subject(broker));
             }
         });
-        boolean demotes = latest.mode().demotes();
+        boolean demotes = latest.mode().demotes() || !rules.keeps(SafetyRule.ADVICE_DEMOTES_NO_SILENT);
         for (Subject subject : subjects.values()) {
             subject.judge(reports, current && !paused);
             subject.demoteOrRelease(demotes);

@@ -24,7 +24,7 @@ final class SilentBrokers {
     private final HealthMonitor.Setup setup;
     private final BrokerVerdicts verdicts;
     private final Runnable afterEvaluation;
-    private final SilenceVerdict verdict = new SilenceVerdict();
+    private final SilenceVerdict verdict;
     private SilenceHistory history = new SilenceHistory();
     private SilenceReports reports = SilenceReports.NONE;
     private Optional<String> stall = Optional.empty();
@@ -35,10 +35,11 @@ final class SilentBrokers {
 
     /** @param afterEvaluation runs whenever {@link #findings} or {@link #impairments} may have changed */
     SilentBrokers(
-            ControllerPorts ports, HealthMonitor.Setup setup, BrokerVerdicts verdicts, Runnable afterEvaluation) {
+            ControllerPorts ports, HealthMonitor.Setup setup, ControllerLoop controller, Runnable afterEvaluation) {
         this.ports = ports;
         this.setup = setup;
-        this.verdicts = verdicts;
+        this.verdicts = controller.verdicts();
+        this.verdict = new SilenceVerdict(controller.rules());
         this.afterEvaluation = afterEvaluation;
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.model.SafetyRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Impairment.Level;
@@ -22,7 +23,7 @@ final class SilenceVerdictTest {
     private static final int HOUR = 4 * 3_600;
     private static final Map<Integer, Level> FIRST_DEMOTED = Map.of(1, Level.UNRESPONSIVE);
 
-    private final SilenceVerdict verdict = new SilenceVerdict();
+    private final SilenceVerdict verdict = new SilenceVerdict(SafetyRules.ALL);
     private final SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
     private final SortedMap<Integer, HealthReport> reports = new TreeMap<>();
     private Mode mode = Mode.REPAIR;

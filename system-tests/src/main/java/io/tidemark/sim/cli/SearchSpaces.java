@@ -36,6 +36,8 @@ final class SearchSpaces {
     private static final SearchSpace ABSENCE =
             PLAIN.steps(1).only(PROCESS, OPERATOR).having("deletions");
 
+    private static final SearchSpace SILENCE = PLAIN.steps(1);
+
     private SearchSpaces() {}
 
     static SearchSpace of(SafetyRule rule) {
@@ -81,6 +83,10 @@ final class SearchSpaces {
                 PLAIN.only(ZOOKEEPER, OPERATOR).inOrder("zk-lose-reply controller", "transfer", "transfer");
             case UNRESPONSIVE_LEADER_REPLACED -> PLAIN.steps(1).having("at 150ms (isolate|unreachable) leader");
             case SLOW_KEEPS_TWO_COPIES -> PLAIN.steps(1).having("slow 10ms", "at 0ms min-isr");
+            case ADVICE_DEMOTES_NO_SILENT -> SILENCE.having("autopilot advise", "at 151ms (isolate|pause)");
+            case OWN_PAUSE_IS_NO_SILENCE -> SILENCE.having("autopilot repair", "at 151ms hang.*\n.*pause controller");
+            case SILENT_ONLY_IF_ALONE -> SILENCE.having("autopilot repair", "at 151ms hang 1.*\n.*hang 2");
+            case ONE_FAST_DEMOTION -> SILENCE.having("autopilot repair", "at 151ms (isolate \\d).*\n.*\\1");
             case CLOCK_IS_CHECKED -> PLAIN.having("wrong-clock");
             default -> ofMoves(rule);
         };

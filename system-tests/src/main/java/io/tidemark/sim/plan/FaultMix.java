@@ -125,7 +125,7 @@ public final class FaultMix {
                 mix.families().contains(FaultFamily.REASSIGNMENT) ? MoveMix.over(plan, chance.fork("moves")) : plan;
         SimPlan restoring = RestoreMix.over(moving, mix, chance.fork("restores"));
         SimPlan monitored = mix.families().containsAll(UnresponsiveMix.FAMILIES)
-                ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
+                ? SilenceMix.over(UnresponsiveMix.over(restoring, chance.fork("unresponsive")), chance.fork("silence"))
                 : restoring;
         SimPlan slowed = SlowBrokerMix.over(monitored, mix, chance.fork("slow broker"));
         SimPlan damaged = DamageMix.over(slowed, mix, chance.fork("damage"));

@@ -197,6 +197,7 @@ public final class SimRun {
     }
 
     private void play() {
+        SilenceCheck.warmUp(cluster, plan);
         topics.create(new TopicSpec(
                 SimCluster.PARTITION.topic(),
                 partitions(plan.clients()),
@@ -215,6 +216,7 @@ public final class SimRun {
             transactions.prepareOffsets();
         }
         deletions.ifPresent(DeletionWorkload::prepare);
+        SilenceCheck.begin(cluster, plan);
         striker.begin(plan.faults());
         fleet.ifPresent(Fleet::start);
         quotas.start();
@@ -237,7 +239,9 @@ public final class SimRun {
     }
 
     private void playMirror(MirrorWorkload mirror) {
+        SilenceCheck.warmUp(cluster, plan);
         mirror.prepare(configs(plan.shape()));
+        SilenceCheck.begin(cluster, plan);
         striker.begin(plan.faults());
         fleet.ifPresent(Fleet::start);
         mirror.start(site);
