@@ -1,5 +1,6 @@
 package io.tidemark.coordination.broker;
 
+import java.util.Set;
 import io.tidemark.model.BrokerRegistration;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -27,4 +28,7 @@ public interface Pinger {
     default void pingSteadily(BrokerRegistration broker, Duration timeout, Runnable response) {
         ping(broker, Port.PEER, timeout, pong -> response.run());
     }
+
+    /** Closes the connections to all brokers but these. */
+    default void retain(Set<Integer> brokerIds) {}
 }

@@ -165,6 +165,7 @@ public final class HealthMonitor {
 
     private HealthReport observe() {
         histories.keySet().retainAll(brokers.keySet());
+        setup.pinger().retain(brokers.keySet());
         SortedMap<Integer, HealthReport.Finding> findings = new TreeMap<>();
         for (BrokerRegistration broker : brokers.values()) {
             PingHistory history = historyOf(broker);

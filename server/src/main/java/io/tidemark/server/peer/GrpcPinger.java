@@ -1,5 +1,7 @@
 package io.tidemark.server.peer;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -31,6 +33,10 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
     private final PeerConnections connections;
     private final Map<Target, Connection> open = new LinkedHashMap<>();
     private final Map<Target, Connection> steady = new LinkedHashMap<>();
+
+    /** Where each target last responded. It outlives the connection: a broker may be full from the moment that it returns. */
+    private final Map<Target, Endpoint> reached = new ConcurrentHashMap<>();
+
     private boolean closed;
 
     private record Target(int brokerId, Port port) {}
@@ -39,7 +45,6 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         private final Endpoint address;
         private final ManagedChannel channel;
         private long pings;
-        private volatile boolean hasResponded;
 
         Connection(Endpoint address, ManagedChannel channel) {
             this.address = address;
@@ -56,9 +61,10 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         if (closed) {
             return;
         }
+        Target target = new Target(broker.id(), port);
         Connection connection;
         try {
-            connection = connection(open, new Target(broker.id(), port), port == Port.PEER ? broker.peer() : broker.client());
+            connection = connection(open, target, port == Port.PEER ? broker.peer() : broker.client());
         } catch (IllegalArgumentException e) {
             // An address that gRPC rejects does not respond.
             return;
@@ -68,7 +74,7 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
             channel.enterIdle();
         }
         Consumer<Boolean> onResponse = responsive -> {
-            connection.hasResponded = true;
+            reached.put(target, connection.address);
             if (responsive) {
                 response.accept(Pong.OK);
             } else {
@@ -79,7 +85,7 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         Connection peer = open.get(new Target(broker.id(), Port.PEER));
         check(channel, Health.Condition.RESPONSIVE.service(), timeout, onResponse, () -> {
             // An address behind NAT that has never responded must not seem to have done so.
-            if (port == Port.CLIENT && connection.hasResponded && peer != null) {
+            if (port == Port.CLIENT && connection.address.equals(reached.get(target)) && peer != null) {
                 respondIfFull(peer.channel, timeout, response);
             }
         });
@@ -116,8 +122,19 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        open.values().forEach(connection -> connection.channel.shutdownNow());
-        steady.values().forEach(connection -> connection.channel.shutdownNow());
+        retain(Set.of());
+    }
+
+    @Override
+    public synchronized void retain(Set<Integer> brokerIds) {
+        for (Map<Target, Connection> pool : List.of(open, steady)) {
+            pool.forEach((target, connection) -> {
+                if (!brokerIds.contains(target.brokerId())) {
+                    connection.channel.shutdownNow();
+                }
+            });
+            pool.keySet().removeIf(target -> !brokerIds.contains(target.brokerId()));
+        }
     }
 
     private Connection connection(Map<Target, Connection> pool, Target target, Endpoint address) {

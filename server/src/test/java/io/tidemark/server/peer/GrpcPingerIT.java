@@ -1,5 +1,6 @@
 package io.tidemark.server.peer;
 
+import java.util.Set;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -121,6 +122,18 @@ final class GrpcPingerIT {
             pinger.pingSteadily(registration, PATIENCE, () -> after.set(true));
             return !after.getAndSet(false);
         });
+    }
+
+    @Test
+    void shouldCloseItsConnectionsToABrokerThatHasLeft() {
+        registration = registration.toBuilder().client(new Endpoint("127.0.0.1", broker.clientPort())).build();
+        awaitPong(Port.CLIENT);
+        pinger.retain(Set.of(registration.id()));
+        await().during(QUIET).atMost(PATIENCE).until(() -> !health.isHolding(Health.Condition.ACCEPTING));
+
+        pinger.retain(Set.of());
+
+        await().atMost(PATIENCE).until(() -> health.isHolding(Health.Condition.ACCEPTING));
     }
 
     private Socket fill() throws IOException {
