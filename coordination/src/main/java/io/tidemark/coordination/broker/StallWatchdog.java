@@ -84,6 +84,11 @@ public final class StallWatchdog {
         return check(urgent, checks);
     }
 
+    /** Whether the last {@link #checkUrgent} would have found a part with that limit too. Not part of the API. */
+    public boolean hasUrgentStall(int checks) {
+        return urgent.stream().anyMatch(each -> each.checks >= checks);
+    }
+
     private void watchHeartbeat(String name, Heartbeat heartbeat) {
         // The first heartbeat finds out which thread it is, so it must run before any long task.
         heartbeat.send();

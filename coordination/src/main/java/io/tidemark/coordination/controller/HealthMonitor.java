@@ -225,7 +225,7 @@ public final class HealthMonitor {
 
     /** Replaces the node instead of setting it, so that one watch on the parent sees every change. The next round repeats a failed write. */
     private void publish() {
-        HealthReport own = observed.withSilent(silent.findings());
+        HealthReport own = silent.addTo(observed);
         HealthReport stored = reports.get(ports.brokerId());
         HealthReport before = stored == null ? HealthReport.EMPTY : stored;
         if (writing || own.equals(before)) {
@@ -268,7 +268,8 @@ public final class HealthMonitor {
 
     private void afterSilenceEvaluation() {
         int self = ports.brokerId();
-        if (reportsAreCurrent && !silent.findings().equals(reports.getOrDefault(self, HealthReport.EMPTY).silent())) {
+        HealthReport stored = reports.getOrDefault(self, HealthReport.EMPTY);
+        if (reportsAreCurrent && !silent.addTo(stored).equals(stored)) {
             publish();
         }
         // Only changes, since the controller goes through all partitions for each.

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import java.util.Map;
 import io.tidemark.coordination.zookeeper.HealthReport;
 import io.tidemark.model.BrokerRegistration;
 import java.util.ArrayList;
@@ -16,8 +17,15 @@ final class SilenceReports {
     /** By the id of each reported broker, who reports it. Only registered processes count. */
     private final SortedMap<Integer, List<Integer>> reporters = new TreeMap<>();
 
+    /** These warn early, so that in a stall of shared storage all have done so before the first is judged. */
+    private final List<Integer> stalling;
+
     SilenceReports(SortedMap<Integer, BrokerRegistration> brokers, SortedMap<Integer, HealthReport> reports) {
         this.brokers = brokers;
+        this.stalling = reports.entrySet().stream()
+                .filter(each -> each.getValue().stalling() && brokers.containsKey(each.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
         reports.forEach((reporter, report) -> report.silent().keySet().forEach(id -> {
             BrokerRegistration broker = brokers.get(id);
             if (brokers.containsKey(reporter) && broker != null && report.findsSilent(broker)) {
@@ -35,7 +43,7 @@ final class SilenceReports {
     }
 
     /** Whether more than half of its witnesses report it. One without a report, such as an older broker, finds nothing wrong. */
-    boolean isUnheard(int brokerId) {
+    private boolean isUnheard(int brokerId) {
         List<Integer> found = reporters.get(brokerId);
         if (found == null) {
             return false;
@@ -53,9 +61,10 @@ final class SilenceReports {
         return isStalled(brokerId) || isUnheard(brokerId);
     }
 
-    /** Whether there are other brokers, and none of them is reported, except by this one. */
+    /** Whether there are other brokers, and none of them is stalling, or reported by any but this one. */
     boolean areOthersWell(int brokerId) {
         return brokers.size() > 1
+                && stalling.stream().allMatch(id -> id == brokerId)
                 && reporters.entrySet().stream()
                         .allMatch(each -> each.getKey() == brokerId || each.getValue().equals(List.of(brokerId)));
     }

@@ -17,18 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Decides who is silent, and whether it is demoted for that (A8, A9). Every broker runs it on the same reports. Pure.
  *
  * <pre>
- *   most of its witnesses report it for 1 round    silent, if it has been registered for 40 rounds, and no other broker
- *   it reports itself for 4 rounds                 was reported in that time or, while it was failing, in the last 6 rounds
+ *   it or most of its witnesses report it          silent, if it has been registered for 40 rounds, and no other broker
+ *   for 1 round                                    was reported in that time or, while it was failing, in the last 6 rounds
  *   silent, in a mode that demotes                 UNRESPONSIVE, once; again only after an hour in which it was not silent
  *   its demotion has ended                         RECOVERING for 120 rounds
  * </pre>
  */
 final class SilenceVerdict {
-    /** A stall is reported at half the limit. If shared storage stalls, all have then reported before the first is judged. */
-    static final int STALL_REPORTED_ROUNDS = SilenceHistory.ROUNDS / 2;
-
-    static final int STALL_CONFIRMING_ROUNDS = SilenceHistory.ROUNDS - STALL_REPORTED_ROUNDS + 1;
-
     /** A process that has just started is slow. */
     static final int WARM_UP_ROUNDS = 40;
 
@@ -67,8 +62,7 @@ final class SilenceVerdict {
 
     private final class Subject {
         private final BrokerRegistration broker;
-        private final Streak unheard = new Streak();
-        private final Streak stalled = new Streak();
+        private final Streak reported = new Streak();
         private final long firstSeenNs = nowNs;
         private long lastAmongOthersNs = nowNs;
         private long holdDownEndNs = nowNs;
@@ -87,26 +81,22 @@ final class SilenceVerdict {
         void judge(SilenceReports reports, boolean current) {
             boolean failing = reports.isFailing(broker.id());
             boolean alone = failing && (reports.areOthersWell(broker.id()) || !rules.keeps(SafetyRule.SILENT_ONLY_IF_ALONE));
-            unheard.update(current && alone && reports.isUnheard(broker.id()));
-            stalled.update(current && alone && reports.isStalled(broker.id()));
+            reported.update(current && alone);
             if (!failing) {
                 reason = null;
             } else if (!alone) {
                 // After a fault of many, one of them is the last to recover.
                 lastAmongOthersNs = nowNs;
-            } else if (reason == null && havePassed(WARM_UP_ROUNDS, firstSeenNs) && havePassed(SilenceHistory.ROUNDS, lastAmongOthersNs)) {
-                reason = confirmedReason();
+            } else if (reason == null && reported.hasLasted(1) && havePassed(WARM_UP_ROUNDS, firstSeenNs) && havePassed(SilenceHistory.ROUNDS, lastAmongOthersNs)) {
+                reason = reasonIn(reports);
             }
         }
 
-        private @Nullable String confirmedReason() {
+        private String reasonIn(SilenceReports reports) {
             long limitMs = settings.silence().toMillis();
-            if (stalled.hasLasted(STALL_CONFIRMING_ROUNDS)) {
-                return "is stalled: a request loop, an append or an fsync made no progress for " + limitMs + " ms";
-            }
-            return unheard.hasLasted(1)
-                    ? "is silent: no response for " + limitMs + " ms at its peer address " + broker.peer()
-                    : null;
+            return reports.isStalled(broker.id())
+                    ? "a request loop, an append or an fsync made no progress for " + limitMs + " ms"
+                    : "no response for " + limitMs + " ms at its peer address " + broker.peer();
         }
 
         void demoteOrRelease(boolean demotes) {
@@ -178,7 +168,7 @@ final class SilenceVerdict {
         subjects.forEach((id, subject) -> {
             long nonce = subject.broker.processNonce();
             if (subject.demoted && subject.reason != null) {
-                impaired.put(id, new Impairment(nonce, Impairment.Level.UNRESPONSIVE, subject.reason));
+                impaired.put(id, new Impairment(nonce, Impairment.Level.UNRESPONSIVE, "is silent: " + subject.reason));
             } else if (subject.holdDownEndNs - nowNs > 0) {
                 String reason = "was silent recently and is in its hold-down period";
                 impaired.put(id, new Impairment(nonce, Impairment.Level.RECOVERING, reason));

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.coordination.zookeeper.HealthReport;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.coordination.internal.BrokerVerdicts;
 import io.tidemark.model.AutopilotStatus.Mode;
@@ -27,13 +28,14 @@ final class SilentBrokers {
     private final SilenceVerdict verdict;
     private SilenceHistory history = new SilenceHistory();
     private SilenceReports reports = SilenceReports.NONE;
-    private Optional<String> stall = Optional.empty();
+    private boolean stalling;
+    private boolean stalled;
     private Runnable leaveSilentServer = () -> {};
     private boolean current;
     private boolean running;
     private boolean stopped;
 
-    /** @param afterEvaluation runs whenever {@link #findings} or {@link #impairments} may have changed */
+    /** @param afterEvaluation runs whenever {@link #addTo} or {@link #impairments} may have changed */
     SilentBrokers(
             ControllerPorts ports, HealthMonitor.Setup setup, ControllerLoop controller, Runnable afterEvaluation) {
         this.ports = ports;
@@ -63,9 +65,7 @@ final class SilentBrokers {
         evaluate();
         if (running && changed) {
             // The next regular round may come almost a round after the confirmation has ended.
-            Duration round = SilenceVerdict.round(verdicts.settings());
-            ports.loop().schedule(round, this::evaluate);
-            ports.loop().schedule(round.multipliedBy(SilenceVerdict.STALL_CONFIRMING_ROUNDS), this::evaluate);
+            ports.loop().schedule(SilenceVerdict.round(verdicts.settings()), this::evaluate);
         }
     }
 
@@ -76,14 +76,14 @@ final class SilentBrokers {
         }
     }
 
-    /** For this broker's {@link io.tidemark.coordination.zookeeper.HealthReport#silent}. */
-    SortedMap<Integer, Long> findings() {
+    /** The report with what this broker now finds by the short limit. */
+    HealthReport addTo(HealthReport report) {
         SortedMap<Integer, Long> silent = history.silent();
         BrokerRegistration self = reports.brokers().get(ports.brokerId());
-        if (self != null && stall.isPresent()) {
+        if (self != null && stalled) {
             silent.put(self.id(), self.processNonce());
         }
-        return silent;
+        return report.withSilent(silent).withStalling(stalling);
     }
 
     /** By broker id. */
@@ -121,18 +121,20 @@ final class SilentBrokers {
         } else {
             running = false;
             history = new SilenceHistory();
-            stall = Optional.empty();
+            stalling = false;
+            stalled = false;
             verdict.clear();
             announce();
         }
     }
 
     private void checkSelf() {
-        Optional<String> found = setup.watchdog().checkUrgent(SilenceVerdict.STALL_REPORTED_ROUNDS);
-        if (found.isPresent() && stall.isEmpty()) {
+        Optional<String> found = setup.watchdog().checkUrgent(SilenceHistory.ROUNDS / 2);
+        if (found.isPresent() && !stalling) {
             LOG.info("acknowledgements of broker {} are held up: {}", ports.brokerId(), found.get());
         }
-        stall = found;
+        stalling = found.isPresent();
+        stalled = setup.watchdog().hasUrgentStall(SilenceHistory.ROUNDS);
     }
 
     private void checkPeers(AutopilotSettings settings) {

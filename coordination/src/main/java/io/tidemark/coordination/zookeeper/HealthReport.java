@@ -20,12 +20,14 @@ import java.util.stream.Stream;
  * @param store not part of the API
  * @param silent by broker id, the nonce of each process that has been silent for the short limit
  * @param slow by broker id, the nonce of each process that confirms this broker's batches late
+ * @param stalling whether this broker has been stalled for half the short limit
  */
 public record HealthReport(
         SortedMap<Integer, Finding> findings,
         StoreReport store,
         SortedMap<Integer, Long> silent,
-        SortedMap<Integer, Long> slow) {
+        SortedMap<Integer, Long> slow,
+        boolean stalling) {
     /** The report of a broker that has no node. */
     public static final HealthReport EMPTY = new HealthReport(new TreeMap<>());
 
@@ -37,7 +39,7 @@ public record HealthReport(
 
     /** With no silent or slow broker. */
     public HealthReport(SortedMap<Integer, Finding> findings, StoreReport store) {
-        this(findings, store, new TreeMap<>(), new TreeMap<>());
+        this(findings, store, new TreeMap<>(), new TreeMap<>(), false);
     }
 
     /** With nothing to tell about the store. */
@@ -72,12 +74,17 @@ public record HealthReport(
 
     /** A copy with other silent brokers. */
     public HealthReport withSilent(SortedMap<Integer, Long> processes) {
-        return new HealthReport(findings, store, processes, slow);
+        return new HealthReport(findings, store, processes, slow, stalling);
+    }
+
+    /** A copy with another value of {@link #stalling}. */
+    public HealthReport withStalling(boolean value) {
+        return new HealthReport(findings, store, silent, slow, value);
     }
 
     /** A copy with other slow brokers. */
     public HealthReport withSlow(SortedMap<Integer, Long> processes) {
-        return new HealthReport(findings, store, silent, processes);
+        return new HealthReport(findings, store, silent, processes, stalling);
     }
 
     /** The text of the node. */
@@ -95,7 +102,7 @@ public record HealthReport(
                     .addAllWitnessed(store.witnessed())
                     .addAllSuccessors(store.successors());
         }
-        node.putAllSilent(silent).putAllSlow(slow);
+        node.putAllSilent(silent).putAllSlow(slow).setStalling(stalling);
         return ZkJson.print(node.build(), ZkCodec.NOTHING_CARRIED);
     }
 
@@ -116,7 +123,8 @@ public record HealthReport(
                 findings,
                 storeOf(node.getStore()),
                 new TreeMap<>(node.getSilentMap()),
-                new TreeMap<>(node.getSlowMap()));
+                new TreeMap<>(node.getSlowMap()),
+                node.getStalling());
     }
 
     private static StoreReport storeOf(StoredStoreReport stored) {

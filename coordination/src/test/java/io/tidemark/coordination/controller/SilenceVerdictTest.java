@@ -57,16 +57,18 @@ final class SilenceVerdictTest {
     }
 
     @Test
-    void shouldConfirmAStallForTheRestOfTheLimitAndOneRound() {
-        report(1, 1);
+    void shouldDemoteForAStallButNotForAWarningThatIsWithdrawnLate() {
+        reports.put(1, HealthReport.EMPTY.withStalling(true));
+        assertThat(after(20)).isEmpty();
 
-        assertThat(after(3)).isEmpty();
+        report(1, 1);
         assertThat(after(1)).isEqualTo(FIRST_DEMOTED);
     }
 
     @Test
     void shouldDemoteNeitherTheFirstNorTheLastWhenAllStall() {
         report(1, 1);
+        reports.put(2, HealthReport.EMPTY.withStalling(true));
         assertThat(after(3)).isEmpty();
         report(2, 2);
         report(3, 3);

@@ -11,6 +11,7 @@ final class HealthReportTest {
     @Test
     void shouldStoreSilentBrokersApartFromTheFindings() {
         HealthReport report = HealthReport.EMPTY
+                .withStalling(true)
                 .withSilent(new TreeMap<>(Map.of(0, Long.MIN_VALUE + 1, 3, 0L, 4, Long.MAX_VALUE)));
 
         HealthReport read = HealthReport.decode(report.encode());

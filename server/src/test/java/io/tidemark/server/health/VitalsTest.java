@@ -157,6 +157,8 @@ final class VitalsTest {
 
         assertThat(vitals.watchdog().checkUrgent(1)).isEmpty();
         assertThat(vitals.watchdog().checkUrgent(1)).contains("no progress in thread requests");
+        assertThat(vitals.watchdog().hasUrgentStall(1)).isTrue();
+        assertThat(vitals.watchdog().hasUrgentStall(2)).isFalse();
         scheduler.advance(TIMEOUT.plusSeconds(1));
         assertThat(stalls).containsExactly("no progress in thread commands, thread requests");
     }

@@ -80,8 +80,8 @@ final class SilenceMix {
             // The controller reads a report, and sleeps through its withdrawal.
             case 2 ->
                 List.of(
-                        inRound(0, hang(who, 5 * ROUND_MS)),
-                        inRound(4, new ProcessFault.Pause(Target.Role.CONTROLLER, 5 * ROUND_MS)));
+                        inRound(0, hang(who, 8 * ROUND_MS)),
+                        inRound(7, new ProcessFault.Pause(Target.Role.CONTROLLER, 5 * ROUND_MS)));
             case 3 -> List.of(inRound(0, isolation), inRound(18, isolation));
             case 4 ->
                 List.of(

@@ -168,9 +168,8 @@ final class SilenceCheck {
         }
     }
 
-    /** Only the reasons of the short limit name it. */
     private static boolean isFastDemotion(Impairment impairment) {
-        return impairment.level() == Impairment.Level.UNRESPONSIVE && impairment.reason().contains(" ms");
+        return impairment.level() == Impairment.Level.UNRESPONSIVE && impairment.reason().startsWith("is silent");
     }
 
     private static void require(boolean holds, String violation) {

@@ -39,7 +39,7 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
         SimFault first = faults.get(0).fault();
         if ((faults.size() == 1 && first instanceof NetworkFault.Cut)
                 || isStallOfAll(faults, plan.shape().brokers(), limitMs)
-                || isShortStallAndPause(faults, limitMs, roles)) {
+                || isStallSleptThrough(faults, limitMs, roles)) {
             return Optional.of(new SilenceOpening(atMs, endMs, Optional.empty(), Optional.empty()));
         }
         Optional<Long> modeLeftAtMs = faults.stream()
@@ -81,11 +81,18 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
         return faults.size() == brokers && together == brokers;
     }
 
-    /** Of two brokers: in one they would add up. */
-    private static boolean isShortStallAndPause(List<TimedFault> faults, int limitMs, Roles roles) {
-        return faults.size() == 2
-                && faults.get(1).fault() instanceof ProcessFault.Pause pause
-                && stalled(faults.get(0).fault()).filter(who -> !roles.broker(who).equals(roles.broker(pause.who()))).isPresent()
-                && faults.stream().allMatch(timed -> 6 * timed.fault().lastsMs() <= 5 * limitMs);
+    /** The controller pauses before it could confirm another broker's stall, and until well after its end, but is not silent itself. */
+    private static boolean isStallSleptThrough(List<TimedFault> faults, int limitMs, Roles roles) {
+        if (faults.size() != 2 || !(faults.get(1).fault() instanceof ProcessFault.Pause pause)) {
+            return false;
+        }
+        SimFault stall = faults.get(0).fault();
+        long roundMs = limitMs / 6;
+        long pausedAfterMs = faults.get(1).atMs() - faults.get(0).atMs();
+        return pause.who() == Target.Role.CONTROLLER
+                && stalled(stall).filter(who -> !roles.broker(who).equals(roles.broker(pause.who()))).isPresent()
+                && pause.lastsMs() == 5 * roundMs
+                && pausedAfterMs <= 7 * roundMs
+                && pausedAfterMs + pause.lastsMs() >= stall.lastsMs() + 2 * roundMs;
     }
 }

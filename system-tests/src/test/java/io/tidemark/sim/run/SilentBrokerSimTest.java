@@ -35,7 +35,7 @@ final class SilentBrokerSimTest {
     void shouldDemoteNoOtherBrokerForTheControllersPause() {
         List<String> found = new ArrayList<>();
         for (int stalled = 1; stalled <= 3; stalled++) {
-            String faults = "length 5s; at 100ms hang " + stalled + " disk for 1250ms; at 1200ms pause controller for 1250ms";
+            String faults = "length 5s; at 100ms hang " + stalled + " disk for 2s; at 1850ms pause controller for 1250ms";
             runClean(REPAIR, faults);
             violation(REPAIR, "without OWN_PAUSE_IS_NO_SILENCE; " + faults).ifPresent(found::add);
         }
@@ -55,6 +55,14 @@ final class SilentBrokerSimTest {
     @ValueSource(strings = {"cut 1 -> 2 for 5s", "pause 2 for 1400ms", "hang 2 disk for 1400ms", "hang 2 commands for 5s"})
     void shouldDemoteNobodyFor(String fault) {
         assertThat(demotions(runClean(REPAIR, "length 5s; at 100ms " + fault))).isEmpty();
+    }
+
+    // Fails if: SilentBrokers reports its own broker as silent at half the limit
+    @Test
+    void shouldNotDemoteForAShortStallWhoseEndIsReportedLate() {
+        String faults = "length 5s; at 100ms hang 1 disk for 1200ms; at 1200ms hang 1 controller for 3s";
+
+        assertThat(demotions(runClean(REPAIR, faults))).isEmpty();
     }
 
     @Test
