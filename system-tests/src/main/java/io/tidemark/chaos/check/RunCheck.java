@@ -4,6 +4,7 @@ import io.tidemark.chaos.check.Finding.Example;
 import io.tidemark.chaos.check.RunVerdict.Outcome;
 import io.tidemark.chaos.check.RunVerdict.Totals;
 import io.tidemark.chaos.check.TimedHistory.Write;
+import io.tidemark.chaos.model.AutopilotPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.ClusterView;
 import io.tidemark.chaos.model.FaultSpan;
@@ -59,7 +60,7 @@ public final class RunCheck {
         this.faults = folder.faults();
         this.samples = new SampleCheck(run.workload(), folder.samples());
         this.availability = new Availability(history.writes());
-        this.brokers = IntStream.rangeClosed(1, run.workload().brokers())
+        this.brokers = IntStream.rangeClosed(1, run.workload().brokers() + count(faults, AutopilotPlan.JOIN))
                 .mapToObj(id -> new Host(Host.Role.BROKER, id))
                 .toList();
     }
@@ -347,7 +348,11 @@ public final class RunCheck {
                         .filter(brokers::contains)
                         .distinct()
                         .count(),
-                brokers.size());
+                (long) brokers.size() - count(faults, AutopilotPlan.LOSS));
+    }
+
+    private static int count(List<FaultSpan> faults, String nemesis) {
+        return (int) faults.stream().filter(fault -> fault.nemesis().equals(nemesis)).count();
     }
 
     private boolean mayLose() {

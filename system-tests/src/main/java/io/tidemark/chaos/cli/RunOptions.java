@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,8 +48,8 @@ final class RunOptions {
             description = "Duration of a random mix, such as 90s, 10m or 2h (default: 3m).")
     private @Nullable String duration;
 
-    @Option(names = "--brokers", paramLabel = "N", description = "3 to 9 (default: 3).")
-    private int brokers = 3;
+    @Option(names = "--brokers", paramLabel = "N", description = "3 to 9 (default: 3; with --autopilot 4).")
+    private @Nullable Integer brokers;
 
     @Option(
             names = "--racks",
@@ -97,6 +98,11 @@ final class RunOptions {
             description = "Mirror the topics to a second cluster, strike both and the link, and promote.")
     private boolean mirror;
 
+    @Option(
+            names = "--autopilot",
+            description = "Turn the autopilot on, lose brokers for good and add others; no operator acts.")
+    private boolean autopilot;
+
     @Option(names = "--secure", description = "Use TLS, SASL and ACLs, and add users who must be refused.")
     private boolean secure;
 
@@ -107,7 +113,7 @@ final class RunOptions {
     private @Nullable Path beside;
 
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
-    private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
+    private int rate = WorkloadPlan.of(3).recordsPerSecond();
 
     @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting for all brokers; may be repeated.")
     private Map<String, String> configs = new TreeMap<>();
@@ -136,7 +142,7 @@ final class RunOptions {
         String second =
                 beside == null ? null : beside.toAbsolutePath().normalize().toString();
         ClusterPlan cluster = new ClusterPlan(
-                        brokers, zookeepers, network, disks, configs, flags, racks, secure, second)
+                        brokerCount(), zookeepers, network, disks, configs, flags, racks, secure, second, 0)
                 .withDefaults(tiering ? TierPlan.BROKER_CONFIGS : Map.of());
         Schedule schedule = scenario.schedule(
                         seed,
@@ -150,7 +156,22 @@ final class RunOptions {
         schedule = quotas ? schedule.withQuotas() : schedule;
         schedule = tiering && nemeses.isEmpty() ? schedule.withStoreFaults() : schedule;
         schedule = mirror ? schedule.withMirror(chosenNemeses()) : schedule;
-        return groups ? schedule.withGroups() : schedule;
+        schedule = groups ? schedule.withGroups() : schedule;
+        return autopilot ? withAutopilot(schedule) : schedule;
+    }
+
+    private int brokerCount() {
+        return Objects.requireNonNullElse(brokers, autopilot ? 4 : 3);
+    }
+
+    private Schedule withAutopilot(Schedule schedule) {
+        require(scenario.isMix(), "--autopilot needs a random mix, not " + scenario);
+        require(brokerCount() > 3, "--autopilot needs at least 4 brokers, so that a lost one's replicas have a place");
+        require(
+                !(mirror || tiering || secure || quotas || otherClients) && racks == 0 && beside == null,
+                "--autopilot excludes --mirror, --tiering, --secure, --quotas, --other-clients, --racks and --beside");
+        require(Nemesis.withAutopilot().containsAll(nemeses), "--autopilot takes only " + Nemesis.withAutopilot());
+        return schedule.withAutopilot();
     }
 
     private List<Nemesis> chosenNemeses() {
@@ -159,6 +180,9 @@ final class RunOptions {
         }
         if (mirror) {
             return Nemesis.withMirror();
+        }
+        if (autopilot && scenario == Scenario.RANDOM) {
+            return Nemesis.withAutopilot();
         }
         return otherClients && scenario == Scenario.RANDOM ? Nemesis.withOneWrongClock() : scenario.nemeses();
     }

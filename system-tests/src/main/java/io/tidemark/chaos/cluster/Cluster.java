@@ -23,10 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,6 +53,8 @@ public final class Cluster implements AutoCloseable {
     private final Map<Host, CompletableFuture<Metadata>> redials = new ConcurrentHashMap<>();
     private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> watching;
+    private final Queue<Host> spares = new ConcurrentLinkedQueue<>();
+    private final List<Host> members = new CopyOnWriteArrayList<>();
 
     /** Configures a cluster of the distribution in {@code home}; starts no process. */
     public Cluster(Path home, ClusterPlan plan, Testbed testbed, Recording recording) {
@@ -60,7 +65,8 @@ public final class Cluster implements AutoCloseable {
         for (Host host : plan.processes()) {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }
-        for (Host broker : brokers()) {
+        for (Host broker : plan.hosts(Host.Role.BROKER)) {
+            (broker.id() <= plan.brokers() ? members : spares).add(broker);
             admins.put(
                     broker, Tidemark.admin(new Admin.Settings(List.of(client(broker)), CALL_TIMEOUT), operator.tls()));
         }
@@ -70,7 +76,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Before {@link #start}: the brokers are to run under libfaketime, with the right time until a fault changes it. */
     public void preloadFakeTime() {
-        for (Host broker : brokers()) {
+        for (Host broker : plan.hosts(Host.Role.BROKER)) {
             Switches switches = testbed.disks().switches(broker);
             switches.offsetMachineClock(Duration.ZERO);
             server(broker).addEnvironment(FakeTime.environment(switches.machineClockFile()));
@@ -79,9 +85,10 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all processes and waits for the cluster to form; throws {@link IllegalStateException} if it does not. */
     public void start() {
-        plan.processes().forEach(host -> server(host).release());
+        List<Host> first = plan.processes().stream().filter(host -> !spares.contains(host)).toList();
+        first.forEach(host -> server(host).release());
         BooleanSupplier formed = () -> {
-            plan.processes().forEach(this::requireRunning);
+            first.forEach(this::requireRunning);
             return isHealthy();
         };
         if (!await(formed, START_PATIENCE)) {
@@ -100,9 +107,34 @@ public final class Cluster implements AutoCloseable {
         return testbed;
     }
 
-    /** The hosts of its brokers, by id. */
+    /** The hosts of its brokers, by id, without spare and lost ones. */
     public List<Host> brokers() {
-        return plan.hosts(Host.Role.BROKER);
+        return List.copyOf(members);
+    }
+
+    /** The hosts of a role that a fault can strike. */
+    public List<Host> hosts(Host.Role role) {
+        return role == Host.Role.BROKER ? brokers() : plan.hosts(role);
+    }
+
+    /** Kills a broker for good. False, and nothing happens, if one is missing already or no spare could replace it. */
+    public boolean lose(Host broker) {
+        if (members.size() < plan.brokers() || spares.isEmpty()) {
+            return false;
+        }
+        members.remove(broker);
+        kill(List.of(broker));
+        return true;
+    }
+
+    /** Starts the next spare broker, if one is left. */
+    public Optional<Host> join() {
+        Optional<Host> next = Optional.ofNullable(spares.poll());
+        next.ifPresent(broker -> {
+            members.add(broker);
+            server(broker).release();
+        });
+        return next;
     }
 
     /** The processes of a host other than the clients'. */
@@ -112,7 +144,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Where clients of that kind connect, over links that faults strike. */
     public List<Endpoint> bootstrap(ClientKind client) {
-        return brokers().stream()
+        return plan.hosts(Host.Role.BROKER).stream()
                 .map(broker -> deployment.advertised(broker, client))
                 .toList();
     }
@@ -153,7 +185,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Whether every broker has joined the cluster, in sync or not. */
     public boolean isUp() {
-        return views().size() == plan.brokers();
+        return views().size() == members.size();
     }
 
     /** Whether every broker has joined, all agree, and every replica is in sync. */
@@ -161,8 +193,8 @@ public final class Cluster implements AutoCloseable {
         List<Metadata> views = views();
         SortedMap<Integer, ClusterHealth.Statement> statements = new TreeMap<>();
         views.forEach(view -> statements.put(view.answeredBy(), new ClusterHealth.Statement.Said(view)));
-        return views.size() == plan.brokers()
-                && views.get(0).brokers().size() == plan.brokers()
+        return views.size() == members.size()
+                && views.get(0).brokers().size() == members.size()
                 && ClusterHealth.of(views.get(0).brokers(), statements).isHealthy();
     }
 

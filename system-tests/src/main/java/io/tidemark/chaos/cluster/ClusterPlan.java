@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param racks over which the brokers and the consumers are spread; 0 for none
  * @param secure whether it has TLS, SASL and ACLs
  * @param beside the absolute path of a second distribution, which some brokers run; null for none
+ * @param spares further brokers, which join later in place of lost ones; a cluster that has any runs the autopilot
  */
 public record ClusterPlan(
         int brokers,
@@ -30,7 +31,11 @@ public record ClusterPlan(
         List<String> jvmOptions,
         int racks,
         boolean secure,
-        @Nullable String beside) {
+        @Nullable String beside,
+        int spares) {
+    /** Each has addresses, and a link to every other host, from the start. */
+    public static final int MAX_SPARES = 6;
+
     /** For a JVM that starts often and shares a small machine with many others. */
     public static final String SMALL_JVM = "-Xms96m -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
@@ -74,6 +79,9 @@ public record ClusterPlan(
             throw new IllegalArgumentException(
                     "a cluster of " + brokers + " brokers has at most as many racks, not " + racks);
         }
+        if (spares < 0 || spares > MAX_SPARES) {
+            throw new IllegalArgumentException("a cluster has 0 to " + MAX_SPARES + " spare brokers, not " + spares);
+        }
         brokerConfigs.forEach(ClusterPlan::requireSettable);
         Objects.requireNonNull(network, "network");
         Objects.requireNonNull(disks, "disks");
@@ -89,7 +97,7 @@ public record ClusterPlan(
             DiskKind disks,
             Map<String, String> brokerConfigs,
             List<String> jvmOptions) {
-        this(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, 0, false, null);
+        this(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, 0, false, null, 0);
     }
 
     /** Throws {@link IllegalArgumentException} unless the user of that name may make this cluster. */
@@ -99,7 +107,7 @@ public record ClusterPlan(
         }
     }
 
-    /** The hosts of one role, by id. */
+    /** The hosts of one role, by id, spare brokers included. */
     public List<Host> hosts(Host.Role role) {
         if (role == Host.Role.CLIENT) {
             return List.of(Host.CLIENTS);
@@ -110,7 +118,7 @@ public record ClusterPlan(
         if (role == Host.Role.MIRROR) {
             return List.of();
         }
-        int count = role == Host.Role.BROKER ? brokers : zookeepers;
+        int count = role == Host.Role.BROKER ? brokers + spares : zookeepers;
         return IntStream.rangeClosed(1, count)
                 .mapToObj(id -> new Host(role, id))
                 .toList();
@@ -137,7 +145,12 @@ public record ClusterPlan(
     public ClusterPlan withDefaults(Map<String, String> defaults) {
         Map<String, String> merged = new TreeMap<>(defaults);
         merged.putAll(brokerConfigs);
-        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions, racks, secure, beside);
+        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions, racks, secure, beside, spares);
+    }
+
+    /** The same with so many spare brokers. */
+    public ClusterPlan withSpares(int count) {
+        return new ClusterPlan(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, racks, secure, beside, count);
     }
 
     private static void requireSettable(String key, String value) {

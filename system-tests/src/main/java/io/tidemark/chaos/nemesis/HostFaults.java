@@ -26,6 +26,14 @@ final class HostFaults {
 
     private HostFaults() {}
 
+    static Optional<ActiveFault> lose(Strike strike) {
+        return strike.cluster().lose(strike.hosts().get(0)) ? ActiveFault.momentary("lost for good") : Optional.empty();
+    }
+
+    static Optional<ActiveFault> join(Strike strike) {
+        return strike.cluster().join().flatMap(broker -> ActiveFault.momentary(broker + " joins"));
+    }
+
     static Optional<ActiveFault> kill(Strike strike) {
         strike.cluster().kill(strike.hosts());
         return down(strike, "SIGKILL");

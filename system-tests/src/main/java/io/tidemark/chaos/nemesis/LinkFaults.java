@@ -128,12 +128,12 @@ final class LinkFaults {
 
     private static List<Host> others(Strike strike, Host.Role... roles) {
         return strike.spared(Stream.of(roles)
-                .flatMap(role -> strike.cluster().plan().hosts(role).stream())
+                .flatMap(role -> strike.cluster().hosts(role).stream())
                 .toList());
     }
 
     private static List<Host> shuffled(Strike strike, Host.Role role) {
-        List<Host> hosts = new ArrayList<>(strike.cluster().plan().hosts(role));
+        List<Host> hosts = new ArrayList<>(strike.cluster().hosts(role));
         Collections.shuffle(hosts, strike.random());
         return hosts;
     }

@@ -67,7 +67,9 @@ public enum Nemesis {
     MIRROR_PARTITION(Family.PROCESS, "brokers of the source are cut off from the mirror only; needs --mirror"),
     MIRROR_SLOW(Family.PROCESS, "slow links between brokers of the source and the mirror; needs --mirror"),
     MIRROR_PAUSE(Family.OPERATION, "the link is paused, and resumed when it is healed; needs --mirror"),
-    THIN_LINKS(Family.BROKER, "a broker's links to clients and brokers carry a few KiB a second, and never stop");
+    THIN_LINKS(Family.BROKER, "a broker's links to clients and brokers carry a few KiB a second, and never stop"),
+    BROKER_LOSS(Family.DATA_LOSS, "kill -9 of a broker that never returns; --autopilot adds it"),
+    BROKER_JOIN(Family.CLUSTER, "an empty broker with a new id starts; --autopilot adds it");
 
     /** Nemeses that are aimed and mixed alike, in the order in which they strike within a random round. */
     public enum Family {
@@ -93,9 +95,9 @@ public enum Nemesis {
         this.description = description;
     }
 
-    /** All but those that are a special case of another, for scripts, and those that need libfaketime, a store or a mirror. */
+    /** All but those that are a special case of another, for scripts, and those that need libfaketime, a store, a mirror or the autopilot. */
     public static List<Nemesis> general() {
-        Set<Nemesis> special = EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL);
+        Set<Nemesis> special = EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL, BROKER_LOSS, BROKER_JOIN);
         return Stream.of(values())
                 .filter(each ->
                         !special.contains(each) && !each.needsFakeTime() && !each.needsStore() && !each.needsMirror())
@@ -128,6 +130,22 @@ public enum Nemesis {
                 MIRROR_PARTITION,
                 MIRROR_SLOW,
                 MIRROR_PAUSE);
+    }
+
+    /**
+     * Those of a run with the autopilot. None is an operator's doing, and none fills a disk: tuning would rightly avoid that broker for a
+     * scaled day, so the run could not end balanced.
+     */
+    public static List<Nemesis> withAutopilot() {
+        Set<Nemesis> unfit = EnumSet.of(ZOOKEEPER_RESTORE, DISK_LOW, DISK_FULL);
+        return general().stream()
+                .filter(each -> each.family != Family.OPERATION && !unfit.contains(each))
+                .toList();
+    }
+
+    /** Whether it changes which brokers the cluster has. */
+    public boolean needsAutopilot() {
+        return this == BROKER_LOSS || this == BROKER_JOIN;
     }
 
     /** Whether it is a fault of the link to a mirror. */
@@ -208,6 +226,8 @@ public enum Nemesis {
                 HostFaults.damage(strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), random));
             case SEALED_CUT -> HostFaults.damage(strike, (disks, host) -> disks.cutSealed(host, strike.partition()));
             case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
+            case BROKER_LOSS -> HostFaults.lose(strike);
+            case BROKER_JOIN -> HostFaults.join(strike);
             case WIPE -> HostFaults.wipe(strike);
             case POWER_LOSS -> HostFaults.losePower(strike);
             case ZOOKEEPER_RESTORE -> RestoreFault.strike(strike);

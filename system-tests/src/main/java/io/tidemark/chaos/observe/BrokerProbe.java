@@ -1,5 +1,7 @@
 package io.tidemark.chaos.observe;
 
+import io.tidemark.chaos.model.AutopilotPlan;
+import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.Sample;
 import io.tidemark.client.net.AdminRequests;
 import io.tidemark.client.net.BrokerConnection;
@@ -29,6 +31,7 @@ final class BrokerProbe implements AutoCloseable {
     private final Supplier<Optional<Observer.Target>> target;
     private final ClientTransport transport;
     private final List<TopicPartition> partitions;
+    private final boolean hasAutopilot;
     private @Nullable BrokerConnection connection;
     private long samples;
     private long lastPid;
@@ -37,11 +40,12 @@ final class BrokerProbe implements AutoCloseable {
             int id,
             Supplier<Optional<Observer.Target>> target,
             ClientTransport transport,
-            List<TopicPartition> partitions) {
+            RunInfo run) {
         this.id = id;
         this.target = target;
         this.transport = transport;
-        this.partitions = partitions;
+        this.partitions = run.workload().partitions();
+        this.hasAutopilot = AutopilotPlan.isOn(run);
     }
 
     /** Empty if the broker is down or silent, or if the answers may be those of another process. */
@@ -96,6 +100,7 @@ final class BrokerProbe implements AutoCloseable {
             Metadata.Partition state = metadata.partition(name);
             Optional<BrokerReplicas.Replica> own = held.replicas().stream()
                     .filter(replica -> replica.partition().equals(name) && replica.role() != BrokerReplicas.Role.STRAY)
+                    .filter(replica -> state != null && !isUnfinishedCopy(state, id))
                     .findFirst();
             if (state != null) {
                 described.add(new Sample.Partition(
@@ -103,13 +108,18 @@ final class BrokerProbe implements AutoCloseable {
                         state.leader(),
                         state.leaderEpoch(),
                         state.partitionEpoch(),
-                        state.replicas(),
+                        state.replicas().stream().filter(broker -> !isUnfinishedCopy(state, broker)).toList(),
                         state.isr(),
                         own.map(BrokerReplicas.Replica::highWatermark).orElse(-1L),
                         own.map(BrokerReplicas.Replica::logEndOffset).orElse(-1L)));
             }
         }
         return described;
+    }
+
+    /** The autopilot may hold a copy for minutes, or delete it and begin again. It is judged as a replica once it is in sync. */
+    private boolean isUnfinishedCopy(Metadata.Partition state, int broker) {
+        return hasAutopilot && state.adding().contains(broker) && !state.isr().contains(broker);
     }
 
     /** A connection answers every call, at the latest with its timeout. */

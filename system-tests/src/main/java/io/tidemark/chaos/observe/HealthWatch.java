@@ -63,7 +63,8 @@ public final class HealthWatch implements AutoCloseable {
         }
     }
 
-    private List<String> problems() {
+    /** The kinds of problem now, which are not recorded. */
+    public List<String> problems() {
         try {
             return HealthPoll.ask(admin, admin.describeCluster().join(), TIMEOUT).problems().stream()
                     .map(problem -> problem.kind().name())

@@ -108,7 +108,7 @@ public final class Observer implements AutoCloseable {
 
     private void watch(int id, Supplier<Optional<Target>> target) {
         try (BrokerProbe probe = new BrokerProbe(
-                id, target, transport, recording.info().workload().partitions())) {
+                id, target, transport, recording.info())) {
             do {
                 probe.sample(recording.nowNanos(), needsMetrics).ifPresent(this::add);
             } while (!closed.await(periodMs, TimeUnit.MILLISECONDS));

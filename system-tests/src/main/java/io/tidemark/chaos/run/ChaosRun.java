@@ -127,6 +127,9 @@ public final class ChaosRun {
         try (Admin admin = Tidemark.admin(
                 new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT),
                 cluster.operator().tls())) {
+            if (schedule.cluster().spares() > 0) {
+                AutopilotWatch.turnOn(admin);
+            }
             Workload.createTopics(admin, recording.info());
             if (schedule.scenario().isMix()) {
                 DefaultClients.createTopic(admin, schedule.cluster().brokers());
@@ -144,9 +147,7 @@ public final class ChaosRun {
     private void torture(Distribution distribution, Installations installed) {
         say("starting the workload");
         try (Observer observer = observe(cluster, recording);
-                HealthWatch health = HealthWatch.start(
-                        recording,
-                        cluster.brokers().stream().map(cluster::client).toList());
+                HealthWatch health = watchHealth();
                 DefaultClients defaults = new DefaultClients(recording, cluster.bootstrap(ClientKind.NATIVE));
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
@@ -174,7 +175,7 @@ public final class ChaosRun {
                 awaitUsualLeaders();
                 others.faultsEnded();
             }
-            observer.awaitRecovered();
+            awaitRecovered(observer, health);
             defaults.drain();
             health.ask();
             if (schedule.quotas()) {
@@ -185,6 +186,18 @@ public final class ChaosRun {
             workload.drain(() -> drain(observer, groups, transactions, others));
             observer.sampleMetrics();
             observer.awaitLevel();
+        }
+    }
+
+    private HealthWatch watchHealth() {
+        return HealthWatch.start(recording, cluster.plan().hosts(Host.Role.BROKER).stream().map(cluster::client).toList());
+    }
+
+    private void awaitRecovered(Observer observer, HealthWatch health) {
+        observer.awaitRecovered();
+        if (schedule.cluster().spares() > 0) {
+            say("waiting for the autopilot");
+            new AutopilotWatch(cluster, recording).awaitRest(health, this::say);
         }
     }
 
@@ -235,7 +248,7 @@ public final class ChaosRun {
     }
 
     static Observer observe(Cluster cluster, Recording recording) {
-        return Observer.start(recording, cluster.plan().brokers(), id -> observed(cluster, id));
+        return Observer.start(recording, cluster.plan().hosts(Host.Role.BROKER).size(), id -> observed(cluster, id));
     }
 
     private static Optional<Observer.Target> observed(Cluster cluster, int brokerId) {

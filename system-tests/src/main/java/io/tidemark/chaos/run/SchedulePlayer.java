@@ -145,7 +145,7 @@ final class SchedulePlayer {
             for (Fault fault : round.faults()) {
                 if (fault.fromMs() == momentMs) {
                     List<Host> hosts = fault.target()
-                            .resolve(cluster.plan().hosts(fault.nemesis().role()), view, partition, random);
+                            .resolve(cluster.hosts(fault.nemesis().role()), view, partition, random);
                     Strike strike =
                             new Strike(cluster, workload, recording, hosts, partition, new Random(random.nextLong()));
                     strike(fault, strike).ifPresent(struck -> {

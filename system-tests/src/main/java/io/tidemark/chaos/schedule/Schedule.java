@@ -2,6 +2,7 @@ package io.tidemark.chaos.schedule;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.cluster.FakeTime;
+import io.tidemark.chaos.model.AutopilotPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.MirrorPlan;
@@ -55,6 +56,9 @@ public record Schedule(
         }
         if (!cluster.hasStore() && nemeses(rounds).anyMatch(Nemesis::needsStore)) {
             throw new IllegalArgumentException("faults of the store need --tiering");
+        }
+        if (cluster.spares() == 0 && nemeses(rounds).anyMatch(Nemesis::needsAutopilot)) {
+            throw new IllegalArgumentException("only --autopilot adds broker-loss and broker-join");
         }
         if (mirrorRounds == null && nemeses(rounds).anyMatch(Nemesis::needsMirror)) {
             throw new IllegalArgumentException("faults of a link need --mirror");
@@ -144,6 +148,24 @@ public record Schedule(
                 mirrorRounds);
     }
 
+    /** The same with the autopilot on, and with brokers that are lost for good and replaced. */
+    public Schedule withAutopilot() {
+        int cycles = Turnover.cycles(durationMs);
+        return new Schedule(
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster.withSpares(cycles),
+                Turnover.addTo(rounds, cycles, seed),
+                client,
+                groups,
+                transactions,
+                otherClients,
+                quotas,
+                mirrorRounds);
+    }
+
     /** The same with quotas. */
     public Schedule withQuotas() {
         return new Schedule(
@@ -224,6 +246,9 @@ public record Schedule(
         settings.put("zookeepers", Integer.toString(cluster.zookeepers()));
         if (cluster.racks() > 0) {
             settings.put(Racks.SETTING, Integer.toString(cluster.racks()));
+        }
+        if (cluster.spares() > 0) {
+            settings.putAll(AutopilotPlan.SETTINGS);
         }
         if (cluster.secure()) {
             settings.put(RunInfo.SECURE, "on");

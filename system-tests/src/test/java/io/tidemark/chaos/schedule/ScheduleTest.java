@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.AutopilotPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.ProducerKind;
@@ -232,6 +233,27 @@ final class ScheduleTest {
         assertThat(MirrorPlan.isSource(plain.info())).isFalse();
         assertThat(Nemesis.values())
                 .allMatch(each -> each.needsMirror() == each.toString().startsWith(MirrorPlan.NEMESIS_PREFIX));
+    }
+
+    @Test
+    void shouldReplaceOneBrokerAtATimeWithoutAnOperator() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Schedule schedule = Scenario.RANDOM
+                    .schedule(seed, Duration.ofMinutes(10), Nemesis.withAutopilot(), 400, CLUSTER)
+                    .withAutopilot();
+
+            assertThat(schedule.cluster().spares()).isEqualTo(4);
+            assertThat(schedule.rounds())
+                    .as("seed %d", seed)
+                    .allMatch(round -> round.fromHealth()
+                            || round.faults().stream().noneMatch(fault -> fault.nemesis() == Nemesis.BROKER_LOSS))
+                    .flatMap(Round::faults)
+                    .map(Fault::nemesis)
+                    .noneMatch(each -> each.family() == Nemesis.Family.OPERATION)
+                    .filteredOn(Nemesis::needsAutopilot)
+                    .map(Nemesis::toString)
+                    .isEqualTo(IntStream.range(0, 8).mapToObj(i -> i % 2 == 0 ? AutopilotPlan.LOSS : AutopilotPlan.JOIN).toList());
+        }
     }
 
     private static Stream<Round> mixedRounds() {
