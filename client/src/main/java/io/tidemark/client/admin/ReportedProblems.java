@@ -27,6 +27,10 @@ final class ReportedProblems {
     }
 
     private static ClusterHealth.Problem problem(Finding finding, String subject, List<String> brokerIds) {
+        if (finding.kind() == Finding.Kind.BROKER_GONE) {
+            // The reporter's id could be taken for that of the broker to remove.
+            return new ClusterHealth.Problem(kind(finding.kind()), subject, finding.text());
+        }
         String brokers = (brokerIds.size() == 1 ? "broker " : "brokers ") + String.join(", ", brokerIds);
         return new ClusterHealth.Problem(kind(finding.kind()), subject, brokers + ": " + finding.text());
     }

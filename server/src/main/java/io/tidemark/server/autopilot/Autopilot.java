@@ -5,7 +5,9 @@ import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.internal.AutopilotControl;
 import io.tidemark.coordination.internal.AutopilotView;
 import io.tidemark.core.config.LiveConfig;
+import io.tidemark.core.runtime.TaskFailureHandler;
 import io.tidemark.model.AutopilotStatus;
+import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
 import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.BrokerRegistration;
@@ -22,6 +24,7 @@ import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,9 @@ final class Autopilot {
 
     private static final Duration LOADING_PAUSE = Duration.ofMillis(200);
 
+    /** A round takes up to a third of this. Running out of memory would end one controller after another. */
+    private static final long HEAP_BYTES_PER_REPLICA = 2 << 10;
+
     private final Ports ports;
     private final EventLoop loop;
     private final Clock clock;
@@ -44,6 +50,7 @@ final class Autopilot {
     private Cancellable timer = () -> {};
     private boolean isInRound;
     private boolean isWoken;
+    private boolean isNewTerm;
     private volatile Optional<Snapshot> snapshot = Optional.empty();
 
     /**
@@ -57,7 +64,9 @@ final class Autopilot {
             AutopilotControl control,
             Supplier<Optional<ClusterState>> state,
             BiConsumer<BrokerRegistration, Consumer<Optional<BrokerReplicas>>> replicas,
-            Journal journal) {}
+            Journal journal,
+            TaskFailureHandler failures,
+            long heapBytes) {}
 
     /** What is forgotten with a change of controller, and when the mode becomes or ceases to be {@code off}. */
     private record Term(int controllerEpoch, boolean isOff, Planners planners, Duties duties, AutopilotFindings findings) {
@@ -101,12 +110,21 @@ final class Autopilot {
             endRound(ROUND_PAUSE);
         } else if (known == null || known.isOff() || !known.covers(state.controllerEpoch(), LiveConfig.autopilot(state.policy()))) {
             withView((view, cluster) -> withoutReading(view));
+        } else if (heapNeeded(state) > ports.heapBytes()) {
+            String remedy = "give the brokers a heap of more than " + ((heapNeeded(state) >> 20) + 1) + " MiB";
+            Stream.of(Duty.values())
+                    .forEach(duty -> known.duties().giveUp(duty, "the controller's heap is too small to plan for this cluster", remedy));
+            withView((view, cluster) -> publish(known, view, Optional.empty()));
         } else {
             // Most reports are from now, however long the last broker takes.
             long nanos = clock.monotonicNs();
             new ReplicaSurvey(ports.replicas(), this::step, reports -> decide(known, nanos, reports))
                     .ask(state.reachable().values());
         }
+    }
+
+    private static long heapNeeded(ClusterState state) {
+        return new CommittedCluster(state).replicas() * HEAP_BYTES_PER_REPLICA;
     }
 
     private void withoutReading(AutopilotView view) {
@@ -117,9 +135,10 @@ final class Autopilot {
                     view.controllerEpoch(),
                     view.settings().mode() == Mode.OFF,
                     planners,
-                    new Duties(planners.all(), planners::inflow),
+                    new Duties(planners.all(), planners::inflow, this::onFailure),
                     new AutopilotFindings());
             term = current;
+            isNewTerm = true;
         }
         publish(current, view, Optional.empty());
     }
@@ -175,7 +194,8 @@ final class Autopilot {
                 current.duties().plan(),
                 History.ofRuns(view.runs()));
         Duration usual = view.settings().scaled(ROUND_PAUSE);
-        Duration pause = reading.isEmpty() && !current.isOff() && FIRST_PAUSE.compareTo(usual) < 0 ? FIRST_PAUSE : usual;
+        Duration pause = isNewTerm && FIRST_PAUSE.compareTo(usual) < 0 ? FIRST_PAUSE : usual;
+        isNewTerm = false;
         snapshot = Optional.of(new Snapshot(
                 current.controllerEpoch(),
                 clock.monotonicNs() + pause.toNanos(),
@@ -204,14 +224,24 @@ final class Autopilot {
         timer = loop.schedule(isWoken ? Duration.ZERO : pause, this::wake);
     }
 
+    /**
+     * Reports the failure without a cause, since some causes halt the broker. The autopilot shares no state that it could have damaged,
+     * and each next controller would fail in the same way.
+     */
+    private void onFailure(Throwable failure) {
+        RuntimeException harmless = new IllegalStateException("the autopilot has failed, and tries again: " + failure);
+        harmless.addSuppressed(failure);
+        ports.failures().onTaskFailure("autopilot", harmless);
+    }
+
     /** A round that throws must not be the last. */
     private void step(Runnable task) {
         loop.execute(() -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                 endRound(ROUND_PAUSE);
-                throw e;
+                onFailure(e);
             }
         });
     }

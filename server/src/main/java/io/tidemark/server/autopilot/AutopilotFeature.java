@@ -61,7 +61,9 @@ public final class AutopilotFeature implements BrokerFeature {
                 controller.autopilot(),
                 controller::state,
                 parts.broker().peers()::describeReplicas,
-                parts.journal());
+                parts.journal(),
+                environment.taskFailures(),
+                environment.budget().heapBytes());
         running = new Running(
                 controller.verdicts(),
                 new Autopilot(ports, parts.loop(), environment.clock(), () -> new Planners(environment.rules())));

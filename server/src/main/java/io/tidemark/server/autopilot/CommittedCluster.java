@@ -33,6 +33,13 @@ record CommittedCluster(ClusterState state) {
                 runs.stream().map(Run::status).toList());
     }
 
+    long replicas() {
+        return state.topics().values().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .mapToLong(each -> each.state().replicas().size())
+                .sum();
+    }
+
     /** A value that this version does not understand pins the topic. */
     SortedSet<String> pinned() {
         return state.topics().values().stream()

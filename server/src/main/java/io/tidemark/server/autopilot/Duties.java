@@ -6,6 +6,7 @@ import io.tidemark.coordination.internal.AutopilotView.Run;
 import io.tidemark.model.AutopilotStatus.AdvisedMove;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
+import io.tidemark.model.AutopilotStatus.State;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
@@ -26,6 +27,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -51,6 +53,8 @@ final class Duties {
 
     private final List<DutyPlanner> planners;
     private final ToLongFunction<List<PartitionMove>> inflow;
+    private final Consumer<Throwable> onFailure;
+    private final Map<Duty, DutyStatus> unable = new EnumMap<>(Duty.class);
     private final Map<Duty, Advice> advice = new EnumMap<>(Duty.class);
     private final Map<Duty, Refusal> refusals = new EnumMap<>(Duty.class);
     private final SortedMap<String, OpenRun> open = new TreeMap<>();
@@ -60,8 +64,12 @@ final class Duties {
 
     private record Refusal(int count, long nanos, String reason) {}
 
-    /** @param inflow the bytes per second that producers add to these partitions */
-    Duties(List<DutyPlanner> planners, ToLongFunction<List<PartitionMove>> inflow) {
+    /**
+     * @param inflow the bytes per second that producers add to these partitions
+     * @param onFailure receives what a planner throws
+     */
+    Duties(List<DutyPlanner> planners, ToLongFunction<List<PartitionMove>> inflow, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.planners = planners;
         this.inflow = inflow;
     }
@@ -73,10 +81,8 @@ final class Duties {
         List<Command> commands = new ArrayList<>();
         follow(reading.view());
         recallTuning(reading.view());
-        for (DutyPlanner planner : planners) {
-            advice.put(planner.duty(), planner.advise(reading));
-            runsOf(planner.duty()).forEach(run -> commands.addAll(prune(run, planner, reading)));
-        }
+        unable.clear();
+        planners.forEach(planner -> consult(planner, reading, commands));
         refusals.keySet().removeIf(duty -> movesOf(duty).isEmpty());
         // Advice leaves out the partitions that were moving, so after a cancel the next reading has a better plan.
         if (commands.isEmpty()) {
@@ -112,6 +118,7 @@ final class Duties {
         return Stream.of(Duty.values())
                 .map(duty -> new DutyReport(duty, adviceOf(duty), view)
                         .status(runsOf(duty), delay(duty, view), lastingRefusal(duty).map(Refusal::reason)))
+                .map(status -> unable.getOrDefault(status.duty(), status))
                 .toList();
     }
 
@@ -125,6 +132,24 @@ final class Duties {
                 .limit(ReassignmentSpec.MAX_MOVES)
                 .map(each -> new AdvisedMove(each.move(), each.sizeBytes(), each.reason()))
                 .toList();
+    }
+
+    /** The duty has no advice, and is stuck until the next decision. */
+    void giveUp(Duty duty, String reason, String remedy) {
+        advice.remove(duty);
+        unable.put(duty, new DutyStatus(duty, State.STUCK, reason, remedy, 0, List.of()));
+    }
+
+    /** A bug in one planner must not stop the other duties. */
+    private void consult(DutyPlanner planner, Reading reading, List<Command> commands) {
+        try {
+            runsOf(planner.duty()).forEach(run -> run.measure(reading));
+            advice.put(planner.duty(), planner.advise(reading));
+            runsOf(planner.duty()).forEach(run -> commands.addAll(prune(run, planner, reading)));
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            giveUp(planner.duty(), "its planner has failed", "see the controller's log");
+            onFailure.accept(e);
+        }
     }
 
     private void follow(AutopilotView view) {
@@ -154,7 +179,6 @@ final class Duties {
     }
 
     private static List<Command> prune(OpenRun run, DutyPlanner planner, Reading reading) {
-        run.measure(reading);
         AutopilotView view = reading.view();
         Set<TopicPartition> obsolete = new TreeSet<>(planner.obsolete(reading, run.status()));
         List<Optional<Command>> cancels = new ArrayList<>();

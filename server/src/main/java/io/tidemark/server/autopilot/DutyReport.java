@@ -40,10 +40,12 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
                 .filter(each -> each.step() == Step.BLOCKED)
                 .map(each -> obstacle(each.move().partition(), each.reason()));
         Stream<String> unplaced = advice.plan().unsatisfiable().stream().map(each -> obstacle(each.partition(), each.reason()));
+        long all = open.stream().filter(each -> each.step() == Step.BLOCKED).count() + advice.plan().unsatisfiable().size();
+        String more = all > MAX_OBSTACLES ? all + " obstacles, of which the first are listed" : "";
         return new DutyStatus(
                 duty,
                 standing.state(),
-                Stream.of(cause, standing.detail()).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")),
+                Stream.of(cause, standing.detail(), more).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")),
                 standing.remedy(),
                 runs.isEmpty() ? advice.plan().moves().size() : open.size(),
                 Stream.concat(refusal.map(why -> "the controller says: " + why).stream(), Stream.concat(blocked, unplaced))

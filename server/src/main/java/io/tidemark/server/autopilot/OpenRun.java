@@ -98,7 +98,9 @@ final class OpenRun {
                         .filter(each -> each.step() == Step.COPYING || each.step() == Step.BLOCKED)
                         .map(Move::move)
                         .toList());
+        // Of all waiting reassignments, only a rebuild may still copy.
         if (run.throttleFixed()
+                || (status().state() == State.WAITING && duty != Duty.REBUILD)
                 || uncancelled().findAny().isEmpty()
                 || Math.abs(wanted - status().throttleBytesPerSecond()) <= configured / 10) {
             return Optional.empty();

@@ -5,6 +5,7 @@ import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.coordination.internal.AutopilotView;
 import io.tidemark.coordination.internal.AutopilotView.Run;
+import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
 import io.tidemark.model.AutopilotStatus.Hold;
@@ -45,6 +46,8 @@ final class DutiesBench {
     final Map<Duty, List<Plan.Problem>> problems = new EnumMap<>(Duty.class);
     final Set<Duty> refused = EnumSet.noneOf(Duty.class);
     final List<Stored> stored = new ArrayList<>();
+    final Set<Duty> broken = EnumSet.noneOf(Duty.class);
+    final List<Throwable> failures = new ArrayList<>();
     Mode mode = Mode.ON;
     DailyWindow window = DailyWindow.ALWAYS;
     long rate = 1_000;
@@ -95,6 +98,7 @@ final class DutiesBench {
     private record Scripted(Duty duty, DutiesBench bench) implements DutyPlanner {
         @Override
         public Advice advise(Reading reading) {
+            Invariant.check(!bench.broken.contains(duty), "a bug");
             return new Advice(
                     new Plan("c", bench.wanted.getOrDefault(duty, List.of()), bench.problems.getOrDefault(duty, List.of()), 0),
                     "cause",
@@ -114,7 +118,8 @@ final class DutiesBench {
     void newTerm() {
         duties = new Duties(
                 Stream.of(Duty.values()).<DutyPlanner>map(duty -> new Scripted(duty, this)).toList(),
-                moves -> inflowOfAMove * moves.size());
+                moves -> inflowOfAMove * moves.size(),
+                failures::add);
     }
 
     static TopicPartition t(int number) {

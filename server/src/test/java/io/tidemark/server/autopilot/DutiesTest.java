@@ -45,6 +45,19 @@ final class DutiesTest {
         assertThat(bench.status(Duty.FILL).remedy()).endsWith("mode=on");
     }
 
+    @Test
+    void shouldGoOnWithoutAPlannerThatThrows() {
+        bench.broken.add(Duty.REBUILD);
+
+        start(Duty.DISK, 0);
+        assertThat(bench.status(Duty.REBUILD).state()).isEqualTo(State.STUCK);
+        assertThat(bench.failures).hasSize(1);
+
+        bench.broken.clear();
+        bench.rounds(1);
+        assertThat(bench.status(Duty.REBUILD).state()).isEqualTo(State.FINE);
+    }
+
     /** Cruise Control's report 1137: healing ran in a mass outage. */
     @Test
     void shouldHoldStillAndWarnAfterAnHour() {
@@ -74,6 +87,7 @@ final class DutiesTest {
 
         assertThat(bench.rounds(11)).containsExactly("start disk");
         assertThat(bench.status(Duty.REBUILD).obstacles()).hasSize(20).startsWith("t/0: no broker");
+        assertThat(bench.status(Duty.REBUILD).reason()).contains("30 obstacles");
         assertThat(bench.findings).extracting(Finding::kind).containsExactly(Finding.Kind.AUTOPILOT_STUCK);
 
         bench.mode = Mode.ADVISE;
