@@ -72,7 +72,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.tidemark.client..")
                         .and(not(resideInAPackage("io.tidemark.client.reassign..")))
-                        .and(not(JavaClass.Predicates.belongToAnyOf(Metadata.class))))
+                        .and(not(JavaClass.Predicates.belongToAnyOf(Metadata.class, Metadata.Broker.class, Metadata.Topic.class, Metadata.Partition.class))))
                 .because("it plans as the command line does, but reaches brokers as a peer (docs/decisions/0025)"));
     }
 
