@@ -23,7 +23,7 @@ record ReplicaChoice(ClusterLayout layout, PlacementRules rules, Draft draft) {
         List<Integer> staying = without(entry.target, Set.of(broker));
         Integer best = bestAddition(entry, staying, excluded).orElse(null);
         if (best == null) {
-            draft.refuse(entry, "no other broker can take its replica from broker " + broker);
+            draft.refuse(entry, "all usable brokers have it already, so none can replace broker " + broker);
             return false;
         }
         if (!draft.hasRoom(entry, draft.load(best))) {

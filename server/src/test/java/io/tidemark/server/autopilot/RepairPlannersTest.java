@@ -55,7 +55,7 @@ final class RepairPlannersTest {
                 .containsExactly(
                         "two-0 [2, 1]",
                         "one-0: it has no leader to copy from",
-                        "three-0: no other broker can take its replica from broker 3");
+                        "three-0: all usable brokers have it already, so none can replace broker 3");
     }
 
     // Cruise Control #664: a dead target stalled a move forever.
@@ -86,7 +86,7 @@ final class RepairPlannersTest {
         cluster.lose(3);
 
         assertThat(lines(cluster.start(Duty.REBUILD, State.RUNNING)))
-                .containsExactly("t-0 [1, 4, 3]", "t-0: no other broker can take its replica from broker 3");
+                .containsExactly("t-0 [1, 4, 3]", "t-0: all usable brokers have it already, so none can replace broker 3");
         assertThat(cluster.obsolete()).isEmpty();
     }
 
