@@ -5,7 +5,6 @@ import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.internal.AutopilotSettings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,7 +57,7 @@ final class AutopilotKeys {
     /** While a stored value is not understood, the autopilot only advises: the default may be what the operator wanted to avoid. */
     static AutopilotSettings of(BrokerPolicy policy) {
         Map<String, String> texts = policy.configsOf(BrokerPolicy.CLUSTER);
-        Config given = DEFINITION.parseGiven(texts, new ArrayList<>());
+        Config given = DEFINITION.parseKnown(texts);
         boolean understood = ALL.stream()
                 .allMatch(key -> !texts.containsKey(key.name()) || given.given(key).isPresent());
         return new AutopilotSettings(

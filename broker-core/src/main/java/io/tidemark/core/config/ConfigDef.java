@@ -93,6 +93,13 @@ public final class ConfigDef {
         return new Config(values);
     }
 
+    /** Leaves out what is unknown or wrong. Finding the closest key for an error is too slow for each decision of the controller. */
+    Config parseKnown(Map<String, String> texts) {
+        Map<String, String> known = new HashMap<>(texts);
+        known.keySet().retainAll(keys.keySet());
+        return parseGiven(known, new ArrayList<>());
+    }
+
     /** The error for a name that is no key; empty if it is one. */
     Optional<String> unknown(String name) {
         return keys.containsKey(name)

@@ -93,7 +93,7 @@ public final class LiveConfig {
      */
     public static TopicDefaults topicDefaults(TopicDefaults file, BrokerPolicy policy) {
         SortedMap<String, String> texts = policy.configsOf(BrokerPolicy.CLUSTER);
-        Config given = BrokerKeys.ALL.parseGiven(texts, new ArrayList<>());
+        Config given = BrokerKeys.ALL.parseKnown(texts);
         boolean setsMinIsr =
                 texts.containsKey(TopicKeys.MIN_INSYNC_REPLICAS.broker().name());
         boolean setsUnclean =

@@ -2,7 +2,6 @@ package io.tidemark.core.config;
 
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ReassignmentSpec;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,7 +34,7 @@ public final class ReplicationThrottle {
     }
 
     private static Config overrides(BrokerPolicy policy, int brokerId) {
-        return KEYS.parseGiven(policy.configsOf(brokerId), new ArrayList<>());
+        return KEYS.parseKnown(policy.configsOf(brokerId));
     }
 
     private static ConfigKey<Long> rate(String name) {

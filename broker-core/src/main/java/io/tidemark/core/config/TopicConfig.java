@@ -40,7 +40,7 @@ public final class TopicConfig {
 
     /** Those of the texts that are understood, each on its own. */
     static TopicConfig ofUnderstood(Map<String, String> texts) {
-        return new TopicConfig(ALL.parseGiven(texts, new ArrayList<>()));
+        return new TopicConfig(ALL.parseKnown(texts));
     }
 
     /** What the logs of a topic without overrides run with, by a broker's file. */
