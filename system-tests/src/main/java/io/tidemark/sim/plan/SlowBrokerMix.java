@@ -1,5 +1,6 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.core.config.FlushMode;
 import io.tidemark.client.producer.ProducerConfig.Idempotence;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Acks;
@@ -19,7 +20,7 @@ final class SlowBrokerMix {
     private static final int UNRESPONSIVE_MS = 840;
     private static final int DEMOTED_BY_MS = 4_300;
 
-    /** Leads partition 2. Brokers 1 and 2 lead the busy partitions 0 and 1, and report it. */
+    /** In most plans it leads partition 2. Brokers 1 and 2 lead the busy partitions 0 and 1, and report it. */
     private static final Target SLOW = new Target.Host(3);
 
     private static final int BUSY_CLIENTS = 6;
@@ -40,20 +41,23 @@ final class SlowBrokerMix {
             return plan;
         }
         Draw draw = new Draw(chance, plan.shape());
-        int lengthMs = DEMOTED_BY_MS + (int) plan.lengthMs();
-        int delayMs = draw.between(3 * THRESHOLD_MS, 4 * THRESHOLD_MS);
+        // With fsyncs each sample takes longer, and a follower has to be later to stand out.
+        int scale = plan.shape().flush() == FlushMode.SYNC ? 2 : 1;
+        int demotedMs = scale * DEMOTED_BY_MS;
+        int lengthMs = demotedMs + (int) plan.lengthMs();
+        int delayMs = scale * draw.between(3 * THRESHOLD_MS, 4 * THRESHOLD_MS);
         List<TimedFault> all = new ArrayList<>();
         IntStream.rangeClosed(1, plan.shape().brokers())
                 .mapToObj(Target.Host::new)
                 .filter(other -> !other.equals(SLOW))
                 .forEach(other ->
                         all.add(new TimedFault(0, new NetworkFault.Slow(new Link(SLOW, other), delayMs, lengthMs))));
-        plan.faults().forEach(timed -> all.add(new TimedFault(timed.atMs() + DEMOTED_BY_MS, timed.fault())));
+        plan.faults().forEach(timed -> all.add(new TimedFault(timed.atMs() + demotedMs, timed.fault())));
         return plan.withFaults(all)
-                .withMoreFaults(ofOperator(draw, lengthMs))
+                .withMoreFaults(ofOperator(draw, demotedMs, lengthMs))
                 .withLengthMs(lengthMs)
-                .withClients(IntStream.rangeClosed(0, BUSY_CLIENTS).mapToObj(SlowBrokerMix::client).toList())
-                .withShape(plan.shape().withUnresponsiveMs(UNRESPONSIVE_MS))
+                .withClients(IntStream.rangeClosed(0, BUSY_CLIENTS).mapToObj(number -> client(number, BUSY_RATE / scale)).toList())
+                .withShape(plan.shape().withUnresponsiveMs(scale * UNRESPONSIVE_MS))
                 .withAutopilot(Optional.of(AutopilotPlan.of(Mode.REPAIR).withSlowMs(THRESHOLD_MS)));
     }
 
@@ -62,19 +66,19 @@ final class SlowBrokerMix {
         return plan.autopilot().filter(autopilot -> autopilot.slowMs() > 0).isPresent();
     }
 
-    private static ClientPlan client(int number) {
-        int rate = number < BUSY_CLIENTS ? BUSY_RATE : QUIET_RATE;
+    private static ClientPlan client(int number, int busyRate) {
+        int rate = number < BUSY_CLIENTS ? busyRate : QUIET_RATE;
         return new ClientPlan(FIRST_CLIENT + number, Acks.ALL, Idempotence.ON, 2 * number / BUSY_CLIENTS, rate);
     }
 
     /** In some plans the slow broker is needed at first, or the operator calls it back. */
-    private static List<TimedFault> ofOperator(Draw draw, int lengthMs) {
-        int atMs = draw.between(DEMOTED_BY_MS, lengthMs);
+    private static List<TimedFault> ofOperator(Draw draw, int demotedMs, int lengthMs) {
+        int atMs = draw.between(demotedMs, lengthMs);
         return switch (draw.chance().nextInt(4)) {
             case 0 ->
                 List.of(
                         new TimedFault(0, new OperatorRequest.MinIsr(draw.shape().brokers())),
-                        new TimedFault(DEMOTED_BY_MS, new OperatorRequest.MinIsr(draw.shape().minInsyncReplicas())));
+                        new TimedFault(demotedMs, new OperatorRequest.MinIsr(draw.shape().minInsyncReplicas())));
             case 1 -> List.of(new TimedFault(atMs, new OperatorRequest.AutopilotMode(Mode.ADVISE)));
             default -> List.of();
         };
