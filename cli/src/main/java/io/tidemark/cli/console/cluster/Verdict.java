@@ -67,7 +67,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
                                     + (count > 1 ? " Start with the first." : "")),
                     groups);
         }
-        return unmentioned.isEmpty()
+        return outages.isEmpty()
                 ? new Verdict(
                         Status.good("Healthy"),
                         "All brokers respond, and every partition that you may see has a leader and all its replicas in sync.",
@@ -79,8 +79,9 @@ record Verdict(Status status, String summary, List<Group> groups) {
     }
 
     private static List<Problem> unmentioned(ClusterHealth health, Collection<Outage> outages) {
-        Set<String> mentioned = health.problems().stream()
-                .filter(problem -> LostBrokers.KINDS.contains(problem.kind()))
+        Set<String> mentioned = Stream.concat(
+                        health.problems().stream().filter(problem -> LostBrokers.KINDS.contains(problem.kind())),
+                        health.warnings().stream().filter(warning -> warning.kind() == Kind.BROKER_GONE))
                 .map(Problem::subject)
                 .collect(Collectors.toSet());
         return outages.stream()
@@ -166,7 +167,8 @@ record Verdict(Status status, String summary, List<Group> groups) {
     private static Advice ofMissingBroker(String id) {
         return new Advice(
                 "Broker down",
-                "Start it again; its log says why it stopped. Only if it will never return, give its replicas to others:",
+                "Start it again; its log says why it stopped. If it will never return, and Autopilot shows no"
+                        + " rebuild to come, give its replicas to others:",
                 "tidemark broker decommission " + id);
     }
 

@@ -43,6 +43,17 @@ final class VerdictTest {
     }
 
     @Test
+    void shouldNotAdviseToEmptyABrokerThatTheAutopilotHasEmptied() {
+        ClusterHealth health =
+                new ClusterHealth(new TreeMap<>(), List.of(), List.of(Clusters.problem(Kind.BROKER_GONE, 2)));
+
+        Verdict verdict = Verdict.of(health, Metadata.NONE, SECOND_DOWN);
+
+        assertThat(verdict.status()).isEqualTo(Status.warning("Needs attention"));
+        assertThat(verdict.groups()).extracting(Verdict.Group::status).containsExactly(Status.warning("Broker gone"));
+    }
+
+    @Test
     void shouldPutALostBrokerFirstAndOnceAndBoundTheRest() {
         Problem[] problems = Stream.concat(
                         IntStream.range(0, 2_000).mapToObj(i -> Clusters.problem(Kind.OFFLINE, "orders/" + i)),
