@@ -79,7 +79,7 @@ final class AutopilotPlan implements Callable<Integer> {
         }
         if (status.readAtMs() == 0) {
             throw new CommandFailure(
-                    ExitCode.FAILED, "the autopilot has not read the cluster yet", "try again in a minute");
+                    ExitCode.FAILED, "the autopilot has not read the cluster yet", "try again in a minute, or see tidemark autopilot status");
         }
     }
 
@@ -108,6 +108,9 @@ final class AutopilotPlan implements Callable<Integer> {
             }
         }
         for (DutyStatus duty : status.duties()) {
+            if (duty.state() == State.RUNNING) {
+                lines.add(Output.word(duty.duty()) + " is running; its open moves are in tidemark reassign list");
+            }
             if (duty.state() == State.STUCK || !duty.obstacles().isEmpty()) {
                 lines.add("warning: " + Output.word(duty.duty())
                         + " cannot move all that it should; see tidemark autopilot status");

@@ -59,9 +59,10 @@ public final class AutopilotReport {
         return (isAboutBroker(decision) ? "broker " : "") + decision.subject();
     }
 
-    /** None while the autopilot has not looked: they would all seem fine. */
+    /** Without a reading, no duty is known to be fine; a stuck one says why there is none. */
     public static List<DutyStatus> knownDuties(AutopilotStatus status) {
-        return status.mode() == Mode.OFF || status.readAtMs() == 0 ? List.of() : status.duties();
+        boolean hasReading = status.mode() != Mode.OFF && status.readAtMs() != 0;
+        return status.duties().stream().filter(duty -> hasReading || duty.state() != State.FINE).toList();
     }
 
     static int exitCode(AutopilotStatus status) {
@@ -72,13 +73,14 @@ public final class AutopilotReport {
 
     static void print(AutopilotStatus status, Output out) {
         String mode = "mode " + Output.word(status.mode()) + ": " + meaning(status.mode());
+        String reading = status.readAtMs() == 0 ? "it has not read the cluster yet" : "read at " + PlanFormat.time(status.readAtMs());
         List<DutyStatus> duties = knownDuties(status);
         if (!duties.isEmpty()) {
-            out.tree(json(status), List.of(mode, "read at " + PlanFormat.time(status.readAtMs()), ""), DUTIES, duties);
+            out.tree(json(status), List.of(mode, reading, ""), DUTIES, duties);
         } else if (status.mode() == Mode.OFF) {
             out.sentence(json(status), "autopilot", mode);
         } else {
-            out.lines(json(status), "autopilot", List.of(mode, "it has not read the cluster yet"));
+            out.lines(json(status), "autopilot", List.of(mode, reading));
         }
         List<String> remarks = remarks(status);
         if (!remarks.isEmpty()) {
@@ -101,11 +103,13 @@ public final class AutopilotReport {
             }
         }
         for (DutyStatus duty : knownDuties(status)) {
-            if (!duty.obstacles().isEmpty() || !duty.remedy().isEmpty()) {
+            boolean hasOwnRemedy = !duty.remedy().isEmpty()
+                    && status.holds().stream().noneMatch(hold -> hold.remedy().equals(duty.remedy()));
+            if (!duty.obstacles().isEmpty() || hasOwnRemedy) {
                 lines.add(Output.word(duty.duty()) + ":");
             }
             duty.obstacles().forEach(obstacle -> lines.add("  " + obstacle));
-            if (!duty.remedy().isEmpty()) {
+            if (hasOwnRemedy) {
                 lines.add("  next: " + duty.remedy());
             }
         }

@@ -126,11 +126,13 @@ final class SelfHealing {
         load.start();
         awaitWrites();
         progress.step("producing with acks=all to " + PARTITIONS + " partitions of " + REPLICAS
-                + " replicas; watch it with: tidemark console -b " + cluster.bootstrap());
+                + " replicas");
+        progress.step("see it in a browser: tidemark console -b " + cluster.bootstrap());
     }
 
     private Scene addBroker() {
         announce("1. A new broker joins.");
+        showWaitFor("broker " + BROKERS + " to start");
         cluster.launch(BROKERS);
         cluster.awaitReady(BROKERS);
         long startNs = begin();
@@ -208,8 +210,12 @@ final class SelfHealing {
         });
     }
 
-    private void await(String what, BooleanSupplier condition) {
+    private void showWaitFor(String what) {
         counts.doing(() -> "waiting for " + what + "; " + Units.count(load.acked().cardinality()) + " acknowledged");
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        showWaitFor(what);
         if (!Pause.until(condition, PATIENCE)) {
             AutopilotStatus status = admin.describeAutopilot(false).join();
             status.duties().stream()

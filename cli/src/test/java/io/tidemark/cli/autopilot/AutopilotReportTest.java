@@ -26,7 +26,7 @@ final class AutopilotReportTest {
     }
 
     @Test
-    void shouldShowEachReasonAndRemedy() {
+    void shouldShowEachReasonAndRemedyOnce() {
         assertThat(status(TROUBLED, Output.Format.table)).isEqualTo("""
                 mode repair: it demotes silent and slow brokers, and repairs
                 read at 1970-01-01T00:01:00Z
@@ -34,6 +34,7 @@ final class AutopilotReportTest {
                 DUTY     STATE    MOVES  REASON
                 rebuild  stuck        0  gone x
                 fill     advised   1200  empty
+                load     held         1  hot
 
                 broker 2 is slow and demoted: late x
                 broker 3 is silent, but not demoted: mute
@@ -50,7 +51,8 @@ final class AutopilotReportTest {
         assertThat(JsonParser.parseString(status(TROUBLED, Output.Format.json))).isEqualTo(JsonParser.parseString("""
                 {mode: repair, readAtMs: 60000,
                  duties: [{duty: rebuild, state: stuck, moves: 0, reason: 'gone x', remedy: 'add x', obstacles: ['t/0 x']},
-                          {duty: fill, state: advised, moves: 1200, reason: empty, remedy: '', obstacles: []}],
+                          {duty: fill, state: advised, moves: 1200, reason: empty, remedy: '', obstacles: []},
+                          {duty: load, state: held, moves: 1, reason: hot, remedy: 'start x', obstacles: []}],
                  holds: [{kind: broker-down, everything: false, reason: 'down x', remedy: 'start x'}],
                  verdicts: [{broker: 2, kind: slow, demoted: true, reason: 'late x'},
                             {broker: 3, kind: silent, demoted: false, reason: mute}]}
@@ -72,6 +74,12 @@ final class AutopilotReportTest {
         assertThat(status(off, Output.Format.table)).startsWith("mode off").hasLineCount(1);
         assertThatThrownBy(() -> AutopilotPlan.requireAdvice(unread)).hasMessageContaining("has not read");
         assertThatThrownBy(() -> AutopilotPlan.requireAdvice(off)).hasMessageContaining("is off");
+    }
+
+    @Test
+    void shouldSayWhyThereIsNoReading() {
+        assertThat(status(Statuses.unableToRead(), Output.Format.table)).contains("small heap", "raise it").doesNotContain("1970");
+        assertThat(AutopilotReport.exitCode(Statuses.unableToRead())).isEqualTo(2);
     }
 
     @Test

@@ -23,12 +23,18 @@ public final class Statuses {
                 List.of(new Hold("broker-down", false, "down " + text, "start " + text)),
                 List.of(
                         new DutyStatus(Duty.REBUILD, State.STUCK, "gone " + text, "add " + text, 0, List.of("t/0 " + text)),
-                        new DutyStatus(Duty.FILL, State.ADVISED, "empty", "", 1_200, List.of())),
+                        new DutyStatus(Duty.FILL, State.ADVISED, "empty", "", 1_200, List.of()),
+                        new DutyStatus(Duty.LOAD, State.HELD, "hot", "start " + text, 1, List.of())),
                 List.of(new Verdict(2, Verdict.Kind.SLOW, true, "late " + text), new Verdict(3, Verdict.Kind.SILENT, false, "mute")),
                 List.of(),
                 List.of(
                         new Decision(9_000, 0, "slow", "2", "late", "demoted"),
                         new Decision(1_000, 5_000, "disk", "a&1", "full " + text, "done")));
+    }
+
+    public static AutopilotStatus unableToRead() {
+        DutyStatus stuck = new DutyStatus(Duty.REBUILD, State.STUCK, "small heap", "raise it", 0, List.of());
+        return new AutopilotStatus(Mode.ON, 0, List.of(), List.of(stuck), List.of(), List.of(), List.of());
     }
 
     public static AutopilotStatus calm(Mode mode, long readAtMs) {

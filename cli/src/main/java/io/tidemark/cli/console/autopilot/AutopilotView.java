@@ -53,7 +53,7 @@ record AutopilotView(AutopilotStatus source, String command, Pager pager) {
     }
 
     String readAt() {
-        return Figures.time(source.readAtMs());
+        return source.readAtMs() == 0 ? "" : Figures.time(source.readAtMs());
     }
 
     List<Choice> modes() {

@@ -41,6 +41,11 @@ final class AutopilotViewTest {
     }
 
     @Test
+    void shouldSayWhyThereIsNoReading() {
+        assertThat(html(Statuses.unableToRead(), "")).contains("small heap", "raise it").doesNotContain("1970");
+    }
+
+    @Test
     void shouldNotCallAClusterFineThatNobodyHasRead() {
         assertThat(html(Statuses.calm(Mode.ON, 0), "")).contains("has not read").doesNotContain("Fine");
     }
