@@ -221,6 +221,26 @@ final class ConsoleIT {
         rules.check();
     }
 
+    // Fails if: the form does not pass on the chosen mode; the page reads the status only once
+    @Test
+    void shouldShowTheAutopilotAndChangeItsMode() {
+        open("");
+        enter("nav a[href='./autopilot']");
+        awaitText("#mode", "Mode: advise");
+        awaitText("#duty-rebuild", "Fine");
+        rules.check();
+
+        browser.click("#mode-change option[value=off]");
+        browser.follow("Show the dry run");
+        awaitDryRun("tidemark config set cluster autopilot.mode=off");
+        assertThat(tidemark("autopilot", "status")).contains("mode advise");
+        apply();
+        awaitText("#duties", "The autopilot is off");
+
+        tidemark("config", "unset", "cluster", "autopilot.mode");
+        awaitText("#mode", "Mode: advise");
+    }
+
     private Node[] replicasOf(String topic) {
         try (KafkaProducer<String, String> producer = applications.producer()) {
             return producer.partitionsFor(topic).get(0).replicas();

@@ -1,0 +1,54 @@
+package io.tidemark.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The autopilot's commands on a cluster of {@code dev start}. */
+final class AutopilotCommandsIT {
+    @TempDir
+    private Path directory;
+
+    private CommandLine tidemark;
+    private Path cluster;
+    private String bootstrap;
+
+    @AfterEach
+    void stop() {
+        CommandLine.killCluster(cluster);
+    }
+
+    // Fails if: dev start sets no mode, or sets it at every start; the plan's file lacks the cluster's id
+    @Test
+    void shouldBeOnInANewClusterOnlyAndGiveAdviceThatCanBeApplied() {
+        tidemark = CommandLine.inThisJvm(directory);
+        cluster = directory.resolve("cluster");
+        tidemark.run("dev", "start", "--brokers=2", "--dir=" + cluster);
+        bootstrap = "--bootstrap=" + CommandLine.bootstrapOf(cluster);
+        awaitStatus("mode on");
+
+        tidemark.run("config", "unset", "cluster", "autopilot.mode", bootstrap);
+        tidemark.run("dev", "start", "--dir=" + cluster);
+        awaitStatus("mode advise");
+
+        tidemark.run("topic", "create", "orders", "--replica-assignment=1,1,1,1", bootstrap);
+        tidemark.run("config", "set", "cluster", "autopilot.settle.ms=500", "autopilot.disk.percent=95", bootstrap);
+        awaitStatus("fill +advised +2 ");
+        String file = "--file=" + directory.resolve("plan.json");
+        assertThat(tidemark.run("autopilot", "plan", file, bootstrap)).contains("2 moves");
+        tidemark.run("reassign", "apply", file, "--throttle=none", "--yes", bootstrap);
+
+        awaitStatus("fill +fine");
+        assertThat(tidemark.run("autopilot", "history", "-o", "json", bootstrap)).startsWith("[").doesNotContain("fill");
+    }
+
+    private void awaitStatus(String pattern) {
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(tidemark.print("autopilot", "status", bootstrap)).containsPattern(pattern));
+    }
+}
