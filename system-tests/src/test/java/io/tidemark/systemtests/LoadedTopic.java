@@ -23,8 +23,7 @@ import java.util.function.LongSupplier;
 
 /** One partition on three real brokers, with a producer that writes to it with acks=all from the start. For one thread. */
 final class LoadedTopic implements AutoCloseable {
-    private static final TopicPartition PARTITION = new TopicPartition("loaded", 0);
-
+    private final TopicPartition partition;
     private final List<Endpoint> bootstrap;
     private final LongSupplier nowNs;
     private final long beganNs;
@@ -40,6 +39,11 @@ final class LoadedTopic implements AutoCloseable {
 
     /** Waits for the brokers, and creates the topic. */
     LoadedTopic(List<Endpoint> bootstrap, LongSupplier nowNs, Patience patience) {
+        this("loaded", bootstrap, nowNs, patience);
+    }
+
+    LoadedTopic(String name, List<Endpoint> bootstrap, LongSupplier nowNs, Patience patience) {
+        this.partition = new TopicPartition(name, 0);
         this.patience = patience;
         this.bootstrap = bootstrap;
         this.nowNs = nowNs;
@@ -47,9 +51,9 @@ final class LoadedTopic implements AutoCloseable {
         admin = Tidemark.admin(new Admin.Settings(bootstrap, Duration.ofSeconds(20)));
         patience.until(() -> admin.describeCluster().join().brokers().size() == 3);
         admin.createTopic(new Wire.TopicCreation(
-                        PARTITION.topic(), 1, 3, new TreeMap<>(Map.of("min.insync.replicas", "2"))))
+                        partition.topic(), 1, 3, new TreeMap<>(Map.of("min.insync.replicas", "2"))))
                 .join();
-        load = new AckGaps(ProducerConfig.of(bootstrap), PARTITION.topic(), nowNs);
+        load = new AckGaps(ProducerConfig.of(bootstrap), partition.topic(), nowNs);
         awaitAcks();
     }
 
@@ -59,12 +63,12 @@ final class LoadedTopic implements AutoCloseable {
     }
 
     Metadata.Partition stateAt(int broker) {
-        return Objects.requireNonNull(viewOf(broker).partition(PARTITION));
+        return Objects.requireNonNull(viewOf(broker).partition(partition));
     }
 
     void leadBy(int broker) {
         if (stateAt(broker).leader() != broker) {
-            admin.transferLeader(PARTITION, broker).join();
+            admin.transferLeader(partition, broker).join();
         }
         patience.until(() -> stateAt(broker).leader() == broker);
         awaitAcks();
@@ -85,7 +89,7 @@ final class LoadedTopic implements AutoCloseable {
         long acknowledged = load.since(beganNs);
         assertThat(load.failures()).isEmpty();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
-            consumer.assign(new TreeMap<>(Map.of(PARTITION, 0L)));
+            consumer.assign(new TreeMap<>(Map.of(partition, 0L)));
             long read = 0;
             while (read < acknowledged) {
                 List<ConsumerRecord> records = consumer.poll(Duration.ofSeconds(30));
