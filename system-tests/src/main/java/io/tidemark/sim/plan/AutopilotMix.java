@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class AutopilotMix {
     private static final int GONE_MS = 1_000;
     private static final int SETTLE_MS = 500;
+    private static final int SILENCE_MS = 300;
     private static final int DISK_BYTES = 200_000;
     private static final int LARGE_DISK_BYTES = 100_000_000;
     private static final int TUNED_ONE_IN = 10;
@@ -88,12 +89,13 @@ final class AutopilotMix {
         List<FleetPlan.Cargo> cargo = Stream.generate(() -> new FleetPlan.Cargo(lopsided(), draw.between(2_000, 12_000), chance.oneIn(3) ? 3_000 : 0))
                 .limit(draw.between(2, 3))
                 .toList();
+        int silenceMs = mode.demotes() && plan.shape().times().unresponsiveMs() > 0 ? SILENCE_MS : 0;
         long lastMs = added.stream().mapToLong(TimedFault::atMs).max().orElse(0);
         return plan.withShape(draw.shape())
                 .withFaults(plan.faults().stream().map(timed -> later(timed, laterMs)).toList())
                 .withMoreFaults(added)
                 .withLengthMs(Math.max(plan.lengthMs() + laterMs, lastMs + 1))
-                .withAutopilot(Optional.of(new AutopilotPlan(mode, GONE_MS, SETTLE_MS, draw.between(3_000, 20_000), 0, 0)))
+                .withAutopilot(Optional.of(new AutopilotPlan(mode, GONE_MS, SETTLE_MS, draw.between(3_000, 20_000), silenceMs, 0)))
                 .withFleet(Optional.of(new FleetPlan(spares, DISK_BYTES, chance.oneIn(8), cargo)));
     }
 
