@@ -1,5 +1,6 @@
 package io.tidemark.sim.autopilot;
 
+import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimProcess;
@@ -48,7 +49,8 @@ final class Awareness {
     }
 
     void advance(Stored stored) {
-        if (cluster.hosts().values().stream().noneMatch(host -> isInOffice(host, stored))) {
+        if (!cluster.zooKeeper().tree().get(ZkPaths.CONTROLLER).isOk()
+                || cluster.hosts().values().stream().noneMatch(host -> isInOffice(host, stored))) {
             hinder(0);
         } else if (isCurrent()) {
             untilMs = nowMs() - REACTION_MS;

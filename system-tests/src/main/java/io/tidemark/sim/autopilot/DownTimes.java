@@ -1,5 +1,6 @@
 package io.tidemark.sim.autopilot;
 
+import io.tidemark.sim.Detection;
 import io.tidemark.sim.SimCluster;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -33,8 +34,8 @@ final class DownTimes {
             } else if (!spell.isKnownFor(0)) {
                 sumsMs.merge(id, passedMs, Long::sum);
             }
-            // A controller may find a process dead before its session ends, but not a machine without power.
-            spell.is(!now.isDown(id) && (cluster.isRunning(id) || !cluster.machine(id).isUp()));
+            // Fast detection may find a process dead before its session ends.
+            spell.is(!now.isDown(id) && (cluster.isRunning(id) || cluster.settings().detection() == Detection.SESSION));
         });
     }
 

@@ -49,11 +49,15 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
         return Optional.empty();
     }
 
-    /** A copy needs a sound leader, and an operator's move goes first. */
+    /** A flipped bit may need an operator or the lost broker, and an operator's move goes first. */
     private boolean canMove(PartitionState state) {
         return state.hasLeader()
-                && !cluster.checks().isLastCopyDamaged(state.partition())
-                && stored.openMove(state.partition()).filter(move -> move.duty().isEmpty()).isEmpty();
+                && !cluster.checks().isDamaged(state.partition())
+                && !isOperators(state);
+    }
+
+    private boolean isOperators(PartitionState state) {
+        return stored.openMove(state.partition()).filter(move -> move.duty().isEmpty()).isPresent();
     }
 
     private Stream<Integer> places(PartitionState state, Duty duty) {
@@ -73,7 +77,11 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
     }
 
     private boolean isMassOutage() {
-        return stored.holders().filter(id -> cluster.machine(id).isAway() && !rebuilding.contains(id)).count() >= 2;
+        // The autopilot can take back only its own new replicas.
+        Stream<Integer> ofOperators = stored.states().values().stream()
+                .filter(this::isOperators)
+                .flatMap(state -> state.movement().adding().stream());
+        return Stream.concat(stored.holders(), ofOperators).distinct().filter(id -> cluster.machine(id).isAway() && !rebuilding.contains(id)).count() >= 2;
     }
 
     private boolean isCalm() {

@@ -13,10 +13,14 @@ import java.util.TreeMap;
  * squares of the brokers' traffic, by the plan's rates. There are only so many placements, so that cannot go on for ever.
  */
 final class TuningCheck {
+    /** The drain and a more urgent duty may each cancel a move. */
+    private static final int MOST_ATTEMPTS = 3;
+
     private final SimPlan plan;
     private final Awareness awareness;
     private final long restMs;
     private final SortedMap<TopicPartition, Long> restsUntilMs = new TreeMap<>();
+    private final SortedMap<String, Integer> attempts = new TreeMap<>();
 
     /** @param restMs at least, by the world's clock */
     TuningCheck(SimPlan plan, Awareness awareness, long restMs) {
@@ -41,6 +45,8 @@ final class TuningCheck {
             MoveRule.A5.require(
                     awareness.nowMs() >= restsUntilMs.getOrDefault(move.partition(), 0L),
                     () -> move + " tunes a partition that an operator has just moved");
+            int count = attempts.merge(move.partition() + " " + move.move().to(), 1, Integer::sum);
+            MoveRule.A6.require(count <= MOST_ATTEMPTS || !FleetPlan.isSteady(plan), () -> move + " was planned " + count + " times");
         }
         if (duty != Duty.FILL && FleetPlan.isSteady(plan)) {
             SortedMap<TopicPartition, List<Integer>> placement = new TreeMap<>();

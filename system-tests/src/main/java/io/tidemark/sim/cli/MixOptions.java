@@ -82,7 +82,7 @@ final class MixOptions {
     @Option(
             names = "--autopilot-one-in",
             paramLabel = "N",
-            description = "in one run in N the autopilot moves replicas; 0 for none; default: 25")
+            description = "in one run in N the autopilot moves replicas; 0 for none; default: 40")
     private int autopilotOneIn = Mix.ORDINARY.autopilotOneIn();
 
     @Option(

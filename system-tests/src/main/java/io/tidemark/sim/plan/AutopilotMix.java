@@ -6,6 +6,7 @@ import io.tidemark.model.BrokerAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +50,7 @@ final class AutopilotMix {
 
     /** Steady, lopsided traffic and no client. In one plan of three the faults strike when tuning begins. */
     private SimPlan tuned() {
-        List<FleetPlan.Cargo> cargo = Stream.generate(() -> new FleetPlan.Cargo(lopsided(), 0, draw.between(800, 2_400)))
+        List<FleetPlan.Cargo> cargo = chance.oneIn(2) ? ring() : Stream.generate(() -> new FleetPlan.Cargo(lopsided(), 0, draw.between(800, 2_400)))
                 .limit(draw.between(3, 5))
                 .toList();
         boolean hasFaults = chance.oneIn(3);
@@ -61,8 +62,17 @@ final class AutopilotMix {
                 : briefDrain();
         long lengthMs = DAY_MS + (hasFaults ? plan.lengthMs() : DAY_MS / 6);
         return new SimPlan(plan.seed(), draw.shape().withUnresponsiveMs(0), plan.rules(), faults, List.of(), lengthMs)
-                .withAutopilot(Optional.of(new AutopilotPlan(Mode.ON, GONE_MS, SETTLE_MS, 5_000, 0, 0)))
+                .withAutopilot(Optional.of(new AutopilotPlan(Mode.ON, GONE_MS, SETTLE_MS, 6_000, 0, 0)))
                 .withFleet(Optional.of(new FleetPlan(0, LARGE_DISK_BYTES, false, cargo)));
+    }
+
+    /** Replicas and leaders are even, but broker 1 has both busy partitions, so only a copy helps. */
+    private List<FleetPlan.Cargo> ring() {
+        int brokers = draw.shape().brokers();
+        return IntStream.rangeClosed(1, brokers)
+                .mapToObj(id -> List.of(id, id % brokers + 1))
+                .map(replicas -> new FleetPlan.Cargo(replicas, 0, replicas.contains(1) ? draw.between(600, 800) : 0))
+                .toList();
     }
 
     /** Leaderships leave a broker and return, just before tuning begins. */

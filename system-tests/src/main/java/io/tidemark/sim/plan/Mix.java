@@ -40,7 +40,7 @@ public record Mix(
             10,
             3,
             8,
-            25);
+            40);
 
     /** Flipped bits among faults that lose no data, so that a damaged replica has sound ones beside it. */
     public static final Mix DAMAGE = new Mix(

@@ -60,7 +60,7 @@ final class AutopilotRunTest {
                 .filter(plan -> plan.fleet().isEmpty())
                 .toList();
 
-        assertThat(others).hasSizeBetween(460, 495).allMatch(plan -> plan.equals(FaultMix.draw(plan.seed(), Mix.ORDINARY.withAutopilotOneIn(0))));
+        assertThat(others).hasSizeBetween(470, 498).allMatch(plan -> plan.equals(FaultMix.draw(plan.seed(), Mix.ORDINARY.withAutopilotOneIn(0))));
     }
 
     // Fails if: AutopilotCoverage.missed() ignores a count of 0, or allows nothing for chance
