@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -27,7 +28,8 @@ final class FillPlanner implements DutyPlanner {
 
     /** The replicas of each broker that is ready, without those that are being copied. */
     private record Counts(Map<Integer, Integer> byBroker, double mean) {
-        static Counts of(ClusterLayout layout) {
+        static Counts of(Reading reading) {
+            ClusterLayout layout = reading.layout();
             Map<Integer, Integer> counts = new HashMap<>();
             layout.brokers().values().stream()
                     .filter(broker -> broker.availability() == ClusterLayout.Availability.READY)
@@ -36,6 +38,14 @@ final class FillPlanner implements DutyPlanner {
                 partition.state().replicas().forEach(id -> counts.computeIfPresent(id, (key, count) -> count + 1));
                 partition.state().adding().forEach(id -> counts.computeIfPresent(id, (key, count) -> count - 1));
             }
+            // The small half of an exchange ends first. A fill for that imbalance would cancel the large half's copy.
+            reading.view().runs().stream()
+                    .filter(run -> run.duty().equals(Optional.of(Duty.LOAD)))
+                    .flatMap(run -> MoveLimits.open(run.status()))
+                    .forEach(move -> {
+                        move.adding().forEach(id -> counts.computeIfPresent(id, (key, count) -> count + 1));
+                        move.removing().forEach(id -> counts.computeIfPresent(id, (key, count) -> count - 1));
+                    });
             return new Counts(counts, counts.values().stream().mapToInt(count -> count).average().orElse(0));
         }
 
@@ -61,7 +71,7 @@ final class FillPlanner implements DutyPlanner {
 
     @Override
     public Advice advise(Reading reading) {
-        Counts counts = Counts.of(reading.layout());
+        Counts counts = Counts.of(reading);
         counts.byBroker().keySet().stream().filter(id -> counts.isBelow(id, FEW)).forEach(filling::add);
         filling.removeIf(id -> !reading.layout().brokers().containsKey(id) || !counts.isBelow(id, ENOUGH));
         Set<Integer> due = new TreeSet<>(filling);
@@ -88,7 +98,7 @@ final class FillPlanner implements DutyPlanner {
 
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
-        Counts counts = Counts.of(reading.layout());
+        Counts counts = Counts.of(reading);
         // Without one broker's report the mean is another.
         boolean complete = reading.reports().keySet().containsAll(reading.layout().brokers().keySet());
         return limits.obsolete(

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 final class ModelCluster {
     static final long MB = 1_000_000;
     static final long GB = 1_000 * MB;
-    private static final TopicId TOPIC_ID = new TopicId(1, 1);
+    static final TopicId TOPIC_ID = new TopicId(1, 1);
     private static final Duration STEP = Duration.ofMinutes(10);
 
     final SortedMap<Integer, String> racks = new TreeMap<>();
@@ -241,7 +241,7 @@ final class ModelCluster {
         record(duty, moves, State.COMPLETED, Step.DONE);
     }
 
-    private void record(Optional<Duty> duty, List<PartitionMove> moves, State state, Step step) {
+    void record(Optional<Duty> duty, List<PartitionMove> moves, State state, Step step) {
         List<ReassignmentStatus.Move> steps = moves.stream().map(move -> new ReassignmentStatus.Move(move, step, "")).toList();
         started++;
         var status = new ReassignmentStatus("r" + started, "", state, 0, 1, 0, DailyWindow.ALWAYS, wallMs, 0, steps);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
@@ -14,6 +15,7 @@ import io.tidemark.server.autopilot.ModelCluster.Part;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,6 +64,19 @@ final class TuningPlannersTest {
         cluster.join("");
 
         assertThat(cluster.run(1)).hasSize(12);
+    }
+
+    @Test
+    void shouldNotTakeHalfOfAnExchangeForAnImbalance() {
+        var cluster = new ModelCluster("---");
+        var large = cluster.add("t", 4, GB, 1).get(0);
+        cluster.add("u", 2, GB, 2);
+        cluster.add("v", 2, GB, 3);
+        var secondHalf = new PartitionMove(ModelCluster.TOPIC_ID, large.name, 0, List.of(1), List.of(2));
+
+        cluster.record(Optional.of(Duty.LOAD), List.of(secondHalf), ReassignmentStatus.State.RUNNING, ReassignmentStatus.Step.QUEUED);
+
+        assertThat(cluster.advise(Duty.FILL).plan().moves()).isEmpty();
     }
 
     @Test
