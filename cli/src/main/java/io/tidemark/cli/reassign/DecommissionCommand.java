@@ -127,7 +127,7 @@ public abstract class DecommissionCommand extends SessionCommand {
             if (plan.moves().isEmpty()) {
                 return reportEmpty(session);
             }
-            return follow(session, submission.start(session, plan, rules.rules(), idPrefix()));
+            return submission.start(session, plan, rules.rules(), idPrefix()).map(status -> follow(session, status)).orElseGet(() -> run(session));
         }
 
         private int reportEmpty(Session session) {

@@ -12,6 +12,7 @@ import io.tidemark.client.reassign.Verification;
 import io.tidemark.model.ReassignmentStatus;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,8 +139,9 @@ public final class ReassignCommand {
             if (!submission.approve(session, check, layout, "Replicas will be moved")) {
                 return ExitCode.OK;
             }
-            return Submission.announce(
-                    session, submission.start(session, check.remaining(), rules.rules(), "r-"), watch);
+            Optional<ReassignmentStatus> started = submission.start(session, check.remaining(), rules.rules(), "r-");
+            // Without a move left, the second pass reports that there is nothing to do.
+            return started.map(status -> Submission.announce(session, status, watch)).orElseGet(() -> run(session));
         }
     }
 

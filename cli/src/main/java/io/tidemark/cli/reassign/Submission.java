@@ -21,6 +21,7 @@ import io.tidemark.runtime.SystemRandomness;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -103,15 +104,19 @@ final class Submission {
         return new PlanReport(check, layout, throttle.bytesPerSecond());
     }
 
-    /** Starts the approved moves. They are checked again, since the prompt may have stood for long, and again whenever an epoch moves on meanwhile. */
-    ReassignmentStatus start(Session session, Plan approved, PlacementRules rules, String idPrefix) {
+    /** Starts the approved moves. They are checked again, since the prompt may have stood for long, and again whenever an epoch moves on meanwhile. Empty if the autopilot has made them all by then. */
+    Optional<ReassignmentStatus> start(Session session, Plan approved, PlacementRules rules, String idPrefix) {
         String id = idPrefix + HexFormat.of().toHexDigits((int) new SystemRandomness().nextLong());
         for (int attempt = 1; ; attempt++) {
+            List<PartitionMove> moves = moves(PlanCheck.of(approved, session.layoutForPlanning(), rules));
+            if (moves.isEmpty()) {
+                return Optional.empty();
+            }
             CompletableFuture<ReassignmentStatus> answer =
-                    session.admin().startReassignment(spec(id, moves(PlanCheck.of(approved, session.layoutForPlanning(), rules))));
+                    session.admin().startReassignment(spec(id, moves));
             if (attempt == ATTEMPTS
                     || !answer.handle((accepted, failure) -> isStale(failure)).join()) {
-                return session.cluster().answer(WHAT + " " + id, answer);
+                return Optional.of(session.cluster().answer(WHAT + " " + id, answer));
             }
             Pause.rest(NEWS_TRAVELS);
         }
