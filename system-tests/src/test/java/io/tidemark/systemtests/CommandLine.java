@@ -155,6 +155,10 @@ public final class CommandLine {
         return clusterFile(directory).get("bootstrap").getAsString();
     }
 
+    static String zooKeeperOf(Path directory) {
+        return clusterFile(directory).get("zookeeper").getAsString();
+    }
+
     static String kafkaBootstrapOf(Path directory) {
         return clusterFile(directory).get("kafkaBootstrap").getAsString();
     }
