@@ -1,5 +1,6 @@
 package io.tidemark.server.peer;
 
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.List;
 import io.grpc.ManagedChannel;
@@ -159,7 +160,8 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
                 HealthCheckRequest.newBuilder().setService(service).build(),
                 response -> serving.accept(response.getStatus() != HealthCheckResponse.ServingStatus.NOT_SERVING),
                 status -> {
-                    if (SILENCE.contains(status.getCode())) {
+                    // A write to a connection that has just been reset gives UNKNOWN.
+                    if (SILENCE.contains(status.getCode()) || status.getCause() instanceof ClosedChannelException) {
                         onSilence.run();
                     } else {
                         serving.accept(true);
