@@ -1,7 +1,7 @@
 package io.tidemark.cli;
 
-import io.tidemark.cli.autopilot.AutopilotCommand;
 import io.tidemark.cli.acl.AclCommand;
+import io.tidemark.cli.autopilot.AutopilotCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.clients.ClientCommand;
 import io.tidemark.cli.cluster.ClusterCommand;

@@ -55,7 +55,11 @@ public final class ReplicasMapper {
                 wire.getBrokerId(),
                 wire.getDirectoriesList().stream()
                         .map(each -> new BrokerReplicas.Directory(
-                                each.getPath(), each.getTotalBytes(), each.getUsableBytes(), each.getLow(), each.getDeletingBytes()))
+                                each.getPath(),
+                                each.getTotalBytes(),
+                                each.getUsableBytes(),
+                                each.getLow(),
+                                each.getDeletingBytes()))
                         .toList(),
                 wire.getReplicasList().stream().map(ReplicasMapper::replica).toList());
     }

@@ -16,7 +16,10 @@ import java.util.TreeSet;
  * @param emptied brokers that the controller found gone and without replicas, until they return or are removed
  */
 public record BrokerPolicy(
-        SortedSet<Integer> drained, SortedSet<Integer> removed, SortedMap<Integer, SortedMap<String, String>> configs, SortedSet<Integer> emptied) {
+        SortedSet<Integer> drained,
+        SortedSet<Integer> removed,
+        SortedMap<Integer, SortedMap<String, String>> configs,
+        SortedSet<Integer> emptied) {
     /** In the place of a broker id: all brokers. */
     public static final int CLUSTER = -1;
 
@@ -35,7 +38,9 @@ public record BrokerPolicy(
 
     /** Without emptied brokers. */
     public BrokerPolicy(
-            SortedSet<Integer> drained, SortedSet<Integer> removed, SortedMap<Integer, SortedMap<String, String>> configs) {
+            SortedSet<Integer> drained,
+            SortedSet<Integer> removed,
+            SortedMap<Integer, SortedMap<String, String>> configs) {
         this(drained, removed, configs, new TreeSet<>());
     }
 
@@ -62,7 +67,11 @@ public record BrokerPolicy(
             case DRAIN -> new BrokerPolicy(with(drained, brokerId), removed, configs, emptied);
             case UNDRAIN -> new BrokerPolicy(without(drained, brokerId), removed, configs, emptied);
             case REMOVE ->
-                new BrokerPolicy(without(drained, brokerId), with(removed, brokerId), configs, without(emptied, brokerId))
+                new BrokerPolicy(
+                                without(drained, brokerId),
+                                with(removed, brokerId),
+                                configs,
+                                without(emptied, brokerId))
                         .withConfigs(brokerId, new TreeMap<>());
         };
     }

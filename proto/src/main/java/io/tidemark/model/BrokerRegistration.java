@@ -74,7 +74,22 @@ public record BrokerRegistration(
             int maxFormat,
             Map<String, Endpoint> kafkaListeners,
             boolean hasStore) {
-        this(id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, maxFormat, kafkaListeners, hasStore, "");
+        this(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat,
+                kafkaListeners,
+                hasStore,
+                "");
     }
 
     /**

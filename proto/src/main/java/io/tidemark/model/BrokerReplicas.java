@@ -68,7 +68,18 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
                 boolean throttled,
                 List<FollowerLag> followers,
                 Optional<Tier> tier) {
-            this(partition, directory, role, sizeBytes, endPosition, logEndOffset, highWatermark, throttled, followers, tier, 0);
+            this(
+                    partition,
+                    directory,
+                    role,
+                    sizeBytes,
+                    endPosition,
+                    logEndOffset,
+                    highWatermark,
+                    throttled,
+                    followers,
+                    tier,
+                    0);
         }
 
         /** Of a partition that is not tiered. */

@@ -59,7 +59,22 @@ public record BrokerStatus(
             int leaders,
             List<TopicPartition> pinned,
             String unresponsive) {
-        this(id, state, drained, client, rack, brokerEpoch, processNonce, replicas, outOfSync, leaders, pinned, unresponsive, "", 0, false);
+        this(
+                id,
+                state,
+                drained,
+                client,
+                rack,
+                brokerEpoch,
+                processNonce,
+                replicas,
+                outOfSync,
+                leaders,
+                pinned,
+                unresponsive,
+                "",
+                0,
+                false);
     }
 
     /** Of a broker that is not known to be unresponsive. */

@@ -34,17 +34,30 @@ public record ReassignmentStatus(
 
     /** An operator's, without the time of its end. */
     public ReassignmentStatus(
-        String id,
-        String owner,
-        State state,
-        long throttleBytesPerSecond,
-        int batchSize,
-        int movesPerBroker,
-        DailyWindow window,
-        long acceptedAtMs,
-        long blockedSinceMs,
-        List<Move> moves) {
-        this(id, owner, state, throttleBytesPerSecond, batchSize, movesPerBroker, window, acceptedAtMs, blockedSinceMs, moves, "", "", 0);
+            String id,
+            String owner,
+            State state,
+            long throttleBytesPerSecond,
+            int batchSize,
+            int movesPerBroker,
+            DailyWindow window,
+            long acceptedAtMs,
+            long blockedSinceMs,
+            List<Move> moves) {
+        this(
+                id,
+                owner,
+                state,
+                throttleBytesPerSecond,
+                batchSize,
+                movesPerBroker,
+                window,
+                acceptedAtMs,
+                blockedSinceMs,
+                moves,
+                "",
+                "",
+                0);
     }
 
     /** Whether the autopilot started it. Its moves then give way to anyone else's. */

@@ -87,7 +87,8 @@ final class MappersTest {
                 1,
                 List.of(new BrokerReplicas.Directory("/d", 2, 3, true, 8)),
                 Arrays.stream(BrokerReplicas.Role.values())
-                        .map(role -> new BrokerReplicas.Replica(PARTITION, "/d", role, 4, 5, 6, 7, true, lags, Optional.empty(), 9))
+                        .map(role -> new BrokerReplicas.Replica(
+                                PARTITION, "/d", role, 4, 5, 6, 7, true, lags, Optional.empty(), 9))
                         .toList());
         assertThat(ReplicasMapper.fromWire(ReplicasMapper.toWire(held))).isEqualTo(held);
     }

@@ -50,7 +50,8 @@ public final class ReplicaInventory {
     /** Every directory and every log, each as of its own moment. Waits for locks and the disk: not for a listener's loops. */
     public BrokerReplicas take(Files files) {
         // Logs, then deleted logs, then free space: bytes on their way out are never missed.
-        List<BrokerReplicas.Replica> replicas = logs.logs().stream().map(this::replica).toList();
+        List<BrokerReplicas.Replica> replicas =
+                logs.logs().stream().map(this::replica).toList();
         return new BrokerReplicas(
                 brokerId,
                 logs.directories().stream().map(path -> directory(files, path)).toList(),

@@ -1,8 +1,5 @@
 package io.tidemark.replication;
 
-import io.tidemark.model.internal.FollowerTimings;
-import io.tidemark.model.internal.Exclusion;
-import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.core.config.CompactionConfig;
 import io.tidemark.core.config.KeepEverything;
 import io.tidemark.core.config.LogConfig;
@@ -24,9 +21,12 @@ import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.internal.CleanupPause;
+import io.tidemark.model.internal.Exclusion;
+import io.tidemark.model.internal.FollowerTimings;
 import io.tidemark.model.internal.InheritedCommit;
 import io.tidemark.model.internal.LogHistory;
 import io.tidemark.replication.internal.CommitFiles;
+import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Became;
 import io.tidemark.replication.partition.Follower;

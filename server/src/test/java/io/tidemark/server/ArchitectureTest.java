@@ -42,7 +42,14 @@ final class ArchitectureTest extends ArchitectureContract {
                         "io.tidemark.server.grpc..",
                         "io.tidemark.server.peer..",
                         "io.tidemark.server.kafka..")
-                .or(named("TierApi", "MirrorApi", "MirrorGroupApi", "MirrorCheckApi", "CutoverApi", "SourceCalls", "AutopilotApi"));
+                .or(named(
+                        "TierApi",
+                        "MirrorApi",
+                        "MirrorGroupApi",
+                        "MirrorCheckApi",
+                        "CutoverApi",
+                        "SourceCalls",
+                        "AutopilotApi"));
     }
 
     @Override
@@ -72,14 +79,24 @@ final class ArchitectureTest extends ArchitectureContract {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.tidemark.client..")
                         .and(not(resideInAPackage("io.tidemark.client.reassign..")))
-                        .and(not(JavaClass.Predicates.belongToAnyOf(Metadata.class, Metadata.Broker.class, Metadata.Topic.class, Metadata.Partition.class))))
+                        .and(not(JavaClass.Predicates.belongToAnyOf(
+                                Metadata.class,
+                                Metadata.Broker.class,
+                                Metadata.Topic.class,
+                                Metadata.Partition.class))))
                 .because("it plans as the command line does, but reaches brokers as a peer (docs/decisions/0025)"));
     }
 
     @Test
     void shouldDecideWithoutDoing() {
         checkDeciders(resideInAPackage(AUTOPILOT)
-                .and(not(named("AutopilotFeature", "Autopilot", "AutopilotApi", "AutopilotMeters", "ReplicaSurvey", "Journal"))));
+                .and(not(named(
+                        "AutopilotFeature",
+                        "Autopilot",
+                        "AutopilotApi",
+                        "AutopilotMeters",
+                        "ReplicaSurvey",
+                        "Journal"))));
         checkDeciders(named("InSyncCensus", "ElectionReason", "Troubles", "ClockVote"));
     }
 
@@ -112,7 +129,8 @@ final class ArchitectureTest extends ArchitectureContract {
     @Test
     void shouldAssembleABrokerWithoutKnowingItsFeatures() {
         check(noClasses()
-                .that(not(resideInAnyPackage(TIER, MIRROR, AUTOPILOT, "io.tidemark.server.boot..", "io.tidemark.server.grpc..")))
+                .that(not(resideInAnyPackage(
+                        TIER, MIRROR, AUTOPILOT, "io.tidemark.server.boot..", "io.tidemark.server.grpc..")))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(TIER, MIRROR, AUTOPILOT)

@@ -68,7 +68,10 @@ final class RequestLayerTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(
-                        "io.tidemark.server.api..", "io.tidemark.server.tier..", "io.tidemark.server.mirror..", "io.tidemark.server.autopilot..")
+                        "io.tidemark.server.api..",
+                        "io.tidemark.server.tier..",
+                        "io.tidemark.server.mirror..",
+                        "io.tidemark.server.autopilot..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.tidemark.server.grpc..", "io.tidemark.server.kafka..")

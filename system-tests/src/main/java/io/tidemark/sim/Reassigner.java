@@ -70,17 +70,25 @@ public final class Reassigner {
 
     private void start(Stream<PartitionState> states, List<Integer> to, long bytesPerSecond) {
         List<PartitionMove> moves = states.map(state -> new PartitionMove(
-                        state.topicId(), state.partition(), state.partitionEpoch(), state.replicas().subList(0, state.replicationFactor()), to))
+                        state.topicId(),
+                        state.partition(),
+                        state.partitionEpoch(),
+                        state.replicas().subList(0, state.replicationFactor()),
+                        to))
                 .toList();
         ReassignmentSpec spec = new ReassignmentSpec("move-" + ++asked, "sim", bytesPerSecond, 1, moves);
         long nowMs = cluster.world().clock().wallMs();
-        cluster.ask(token -> new ClusterEvent.ReassignmentRequested(token, spec, nowMs, Effect.APPLIED), listener.onStart(spec));
+        cluster.ask(
+                token -> new ClusterEvent.ReassignmentRequested(token, spec, nowMs, Effect.APPLIED),
+                listener.onStart(spec));
     }
 
     /** Asks this of every reassignment that has not ended. */
     public void alter(ReassignmentAction action) {
         for (String id : underWay().keySet()) {
-            cluster.ask(token -> new ClusterEvent.ReassignmentAltered(token, id, action, Effect.APPLIED), listener.onAlter(id, action));
+            cluster.ask(
+                    token -> new ClusterEvent.ReassignmentAltered(token, id, action, Effect.APPLIED),
+                    listener.onAlter(id, action));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.sim;
 
-import java.util.function.Predicate;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.tidemark.coordination.broker.StallWatchdog;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What a simulated broker runs on: the threads and the clock of its process, and the disk of its host. */
@@ -83,7 +83,8 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
         this.threads = threads;
         this.clock = new ClusterClock(threads.clock());
         this.disk = disk;
-        this.softwareVersion = Objects.requireNonNull(around.hosts().get(threads.id())).softwareVersion();
+        this.softwareVersion =
+                Objects.requireNonNull(around.hosts().get(threads.id())).softwareVersion();
         this.settings = around.settings();
         this.store = around.store();
         this.bucket = store.map(shared -> Bucket.of(shared.of(threads)));

@@ -99,7 +99,8 @@ public final class SimProcess {
                 metadata,
                 new Notes(),
                 new HealthChecks(environment.clock(), environment.registry()));
-        List<BrokerFeature> features = List.of(new TierFeature(context), new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
+        List<BrokerFeature> features = List.of(
+                new TierFeature(context), new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, started -> {}, this::onStartFailure);
     }
 

@@ -26,8 +26,8 @@ final class CrashingFilesTest {
     private final ProcessThreads process = new ProcessThreads(world, 1, "process/1/1");
     private final SimDisk disk = new SimDisk();
     private final FaultPlan faults = new FaultPlan();
-    private final Files files =
-            new CrashingFiles(disk, new FaultFiles(disk, faults, delay -> {}), process, new Countdown(), new DiskGauge());
+    private final Files files = new CrashingFiles(
+            disk, new FaultFiles(disk, faults, delay -> {}), process, new Countdown(), new DiskGauge());
     private final List<String> reached = new ArrayList<>();
     private int callsUntilDeath = Integer.MAX_VALUE;
 

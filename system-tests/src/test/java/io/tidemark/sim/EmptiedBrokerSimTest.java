@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 final class EmptiedBrokerSimTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    private final SimCluster cluster = new SimCluster(new SimWorld(1, Trace.lastLines(40)), 4, SimSettings.of(TruncationMode.LEADER_EPOCH));
+    private final SimCluster cluster =
+            new SimCluster(new SimWorld(1, Trace.lastLines(40)), 4, SimSettings.of(TruncationMode.LEADER_EPOCH));
     private final SimZooKeeperBackups backups = new SimZooKeeperBackups(cluster);
 
     @BeforeEach
@@ -36,7 +37,8 @@ final class EmptiedBrokerSimTest {
         cluster.run(Duration.ofSeconds(10));
         cluster.ask(ClusterEvent.AutopilotAsked::new);
         cluster.run(Duration.ofSeconds(1));
-        assertThat(cluster.zooKeeper().tree().contents().get(ZkPaths.BROKER_POLICY)).contains("emptied");
+        assertThat(cluster.zooKeeper().tree().contents().get(ZkPaths.BROKER_POLICY))
+                .contains("emptied");
         backups.backup();
     }
 

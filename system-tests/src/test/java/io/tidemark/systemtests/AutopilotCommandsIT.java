@@ -44,11 +44,14 @@ final class AutopilotCommandsIT {
         tidemark.run("reassign", "apply", file, "--throttle=none", "--yes", bootstrap);
 
         awaitStatus("fill +fine");
-        assertThat(tidemark.run("autopilot", "history", "-o", "json", bootstrap)).startsWith("[").doesNotContain("fill");
+        assertThat(tidemark.run("autopilot", "history", "-o", "json", bootstrap))
+                .startsWith("[")
+                .doesNotContain("fill");
     }
 
     private void awaitStatus(String pattern) {
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(tidemark.print("autopilot", "status", bootstrap)).containsPattern(pattern));
+                .untilAsserted(() -> assertThat(tidemark.print("autopilot", "status", bootstrap))
+                        .containsPattern(pattern));
     }
 }

@@ -63,22 +63,31 @@ final class AutopilotRepairIT {
         int gone = cluster.killOne();
         awaitCopying();
         Duration began = Duration.ofNanos(System.nanoTime() - killedNs);
-        cluster.until("three copies are in sync", () -> cluster.partitions().values().stream()
-                .allMatch(each -> each.isr().size() == 3 && !each.replicas().contains(gone)));
+        cluster.until(
+                "three copies are in sync",
+                () -> cluster.partitions().values().stream()
+                        .allMatch(each ->
+                                each.isr().size() == 3 && !each.replicas().contains(gone)));
 
         Metadata after = cluster.metadata();
         long lost = Objects.requireNonNull(held.get(gone));
         long copied = after.brokers().values().stream()
-                .mapToLong(broker -> BrokerMetrics.sum(broker, "tidemark_reassignment_throttled_bytes_total{dir=\"in\""))
+                .mapToLong(
+                        broker -> BrokerMetrics.sum(broker, "tidemark_reassignment_throttled_bytes_total{dir=\"in\""))
                 .sum();
-        System.out.printf("copying began %d ms after the kill; %d bytes copied for %d lost%n", began.toMillis(), copied, lost);
-        assertThat(began).isBetween(PilotedCluster.GONE, PilotedCluster.GONE.plus(PilotedCluster.SETTLE).plusSeconds(15));
+        System.out.printf(
+                "copying began %d ms after the kill; %d bytes copied for %d lost%n", began.toMillis(), copied, lost);
+        assertThat(began)
+                .isBetween(
+                        PilotedCluster.GONE,
+                        PilotedCluster.GONE.plus(PilotedCluster.SETTLE).plusSeconds(15));
         assertThat(copied).isBetween(lost * 9 / 10, lost * 11 / 10);
 
         // The controllers that follow never count as far as this.
         cluster.run("config set cluster autopilot.broker.gone.ms=3600000");
         cluster.run("broker can-stop " + after.controllerId());
-        assertThat(cluster.restartAll(tidemark)).containsExactlyElementsOf(after.brokers().keySet());
+        assertThat(cluster.restartAll(tidemark))
+                .containsExactlyElementsOf(after.brokers().keySet());
         cluster.restoreZooKeeper();
         after.brokers().keySet().forEach(id -> cluster.dev(tidemark, "restart " + id));
         cluster.requireWhole();
@@ -93,7 +102,9 @@ final class AutopilotRepairIT {
 
         int second = cluster.killOne();
 
-        cluster.until("writes stop", () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isUnderMinIsr));
+        cluster.until(
+                "writes stop",
+                () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isUnderMinIsr));
         Map<TopicPartition, Set<Integer>> onceInSync = new TreeMap<>();
         cluster.until("both survivors have every partition, and no move is left", () -> {
             Map<TopicPartition, Metadata.Partition> now = cluster.partitions();
@@ -102,7 +113,8 @@ final class AutopilotRepairIT {
                 state.isr().stream().filter(id -> id != gone && id != second).forEach(copies::add);
                 assertThat(state.replicas()).as("%s", name).containsAll(copies);
             });
-            return now.values().stream().allMatch(each -> each.isr().size() == 2 && each.replicas().size() == 3);
+            return now.values().stream()
+                    .allMatch(each -> each.isr().size() == 2 && each.replicas().size() == 3);
         });
         cluster.requireWhole();
     }
@@ -114,7 +126,9 @@ final class AutopilotRepairIT {
 
         cluster.dev(newer, "restart 1");
         cluster.run("config set cluster autopilot.mode=on");
-        cluster.until("only the versions hold it", () -> cluster.holds().equals(List.of("versions")) && fillIs(AutopilotStatus.State.HELD));
+        cluster.until(
+                "only the versions hold it",
+                () -> cluster.holds().equals(List.of("versions")) && fillIs(AutopilotStatus.State.HELD));
         cluster.restartAll(newer);
         cluster.restartAll(newer);
         assertThat(cluster.admin.listReassignments().join()).isEmpty();
@@ -138,18 +152,23 @@ final class AutopilotRepairIT {
         awaitCopying();
         ReassignmentStatus rebuild = cluster.admin.listReassignments().join().get(0);
         cluster.run("reassign pause --hard " + rebuild.id());
-        versions.forEach(each -> assertThat(each.execute(cluster.words("reassign status")).toString()).contains("there is no reassignment"));
+        versions.forEach(each -> assertThat(
+                        each.execute(cluster.words("reassign status")).toString())
+                .contains("there is no reassignment"));
         PartitionMove first = rebuild.moves().get(0).move();
         String target = first.to().stream().map(String::valueOf).collect(Collectors.joining(","));
         Path plan = directory.resolve("plan.json");
 
-        versions.get(1).run(cluster.words("reassign plan move min2/" + first.partition().partition() + "=" + target + " -f " + plan));
+        versions.get(1)
+                .run(cluster.words(
+                        "reassign plan move min2/" + first.partition().partition() + "=" + target + " -f " + plan));
         versions.get(1).run(cluster.words("reassign apply --yes --wait -f " + plan));
         assertThat(cluster.partitions().values()).anyMatch(Metadata.Partition::isReassigning);
         cluster.run("broker decommission " + gone + " --yes --wait");
 
         cluster.run("reassign verify");
-        assertThat(cluster.partitions().values()).allMatch(each -> each.replicas().size() == 3 && each.isr().size() == 3);
+        assertThat(cluster.partitions().values())
+                .allMatch(each -> each.replicas().size() == 3 && each.isr().size() == 3);
         cluster.requireWhole();
     }
 
@@ -166,10 +185,14 @@ final class AutopilotRepairIT {
     }
 
     private void awaitCopying() {
-        cluster.until("a copy begins", () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isReassigning));
+        cluster.until(
+                "a copy begins",
+                () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isReassigning));
     }
 
     private long bytesOn(Metadata.Broker broker) {
-        return cluster.admin.describeReplicas(broker.client()).join().replicas().stream().mapToLong(BrokerReplicas.Replica::bytesToCopy).sum();
+        return cluster.admin.describeReplicas(broker.client()).join().replicas().stream()
+                .mapToLong(BrokerReplicas.Replica::bytesToCopy)
+                .sum();
     }
 }

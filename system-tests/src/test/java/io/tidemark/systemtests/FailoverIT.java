@@ -51,7 +51,16 @@ final class FailoverIT {
     void start() throws Exception {
         tidemark = CommandLine.inThisJvm(directory);
         cluster = directory.resolve("cluster");
-        tidemark.run("dev", "start", "--autopilot=advise", "--brokers", "3", "--dir", cluster.toString(), "--config", SESSION);
+        tidemark.run(
+                "dev",
+                "start",
+                "--autopilot=advise",
+                "--brokers",
+                "3",
+                "--dir",
+                cluster.toString(),
+                "--config",
+                SESSION);
         tidemark.run(
                 "topic",
                 "create",

@@ -74,16 +74,19 @@ final class FalseSilenceIT {
     void shouldDemoteOnlyForALongPauseOrStallAndOnlyOnce() throws Exception {
         startLoadAndAutopilot();
 
-        requireElections("5 % loss", 0, () -> {
-            brokers.losePackets(5);
-            letPass(LENGTH);
-            brokers.loseNoPackets();
-        });
+        requireElections(
+                "5 % loss",
+                0, () -> {
+                    brokers.losePackets(5);
+                    letPass(LENGTH);
+                    brokers.loseNoPackets();
+                });
         requireElections("pauses of 1 s", 0, () -> every(Duration.ofSeconds(5), () -> pause(Duration.ofSeconds(1))));
         if (BUSY_LOOPS > 0) {
             requireElections(BUSY_LOOPS + " busy loops for each core", 0, this::starve);
         }
-        requireElections("stalls of all appends", 0, () -> every(Duration.ofSeconds(10), () -> stall(List.of(1, 2, 3))));
+        requireElections(
+                "stalls of all appends", 0, () -> every(Duration.ofSeconds(10), () -> stall(List.of(1, 2, 3))));
         requireElections("a pause of 2.5 s", 1, () -> pause(LONG_PAUSE));
         requireElections("further pauses of 2.5 s", 0, () -> every(Duration.ofMinutes(1), () -> pause(LONG_PAUSE)));
         requireElections("a stall of one broker's appends", 1, () -> stall(List.of(2)));
@@ -119,7 +122,8 @@ final class FalseSilenceIT {
             elections += topic.stateAt(1).leader() == id ? 0 : 1;
             longestMs = Math.max(longestMs, topic.longestPauseSince(fromNs).toMillis());
         }
-        System.out.println(what + ": " + elections + " demoted; longest wait for an acknowledgement " + longestMs + " ms");
+        System.out.println(
+                what + ": " + elections + " demoted; longest wait for an acknowledgement " + longestMs + " ms");
         assertThat(elections).as(what).isEqualTo(expected);
     }
 

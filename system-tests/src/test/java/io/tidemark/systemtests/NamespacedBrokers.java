@@ -76,7 +76,8 @@ final class NamespacedBrokers {
     }
 
     void signal(int broker, String signal) throws IOException, InterruptedException {
-        run("kill -" + signal + " " + Objects.requireNonNull(processes.get("broker-" + broker)).pid());
+        run("kill -" + signal + " "
+                + Objects.requireNonNull(processes.get("broker-" + broker)).pid());
     }
 
     /** Of the far broker's packets, in each direction. */
@@ -104,7 +105,8 @@ final class NamespacedBrokers {
                         "listeners=client://" + address,
                         "peer.listeners=peer://" + address.host() + ":0",
                         "http.listeners=http://" + address.host() + ":0"));
-        List<String> command = new ArrayList<>(id == FAR_BROKER ? List.of(INSIDE.strip().split(" ", -1)) : List.of());
+        List<String> command =
+                new ArrayList<>(id == FAR_BROKER ? List.of(INSIDE.strip().split(" ", -1)) : List.of());
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
@@ -114,7 +116,8 @@ final class NamespacedBrokers {
                 "-Dlogback.configurationFile=" + HOME.resolve("conf/logback-server.xml"),
                 "-Dtidemark.log.dir=" + directory,
                 "-Dtidemark.log.name=broker-" + id));
-        command.addAll(new Distribution(HOME).classPathOptions(HarnessClasses.location().toString()));
+        command.addAll(new Distribution(HOME)
+                .classPathOptions(HarnessClasses.location().toString()));
         Path switches = Files.createDirectories(switches(id).directory());
         command.addAll(List.of(ChaosBroker.class.getName(), switches.toString(), "--config", config.toString()));
         launch("broker-" + id, command);
@@ -130,7 +133,9 @@ final class NamespacedBrokers {
     }
 
     private static void run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command.split(" ", -1)).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(command.split(" ", -1))
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as("%s: %s", command, output).isZero();
     }

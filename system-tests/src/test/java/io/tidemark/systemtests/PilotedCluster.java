@@ -60,16 +60,25 @@ final class PilotedCluster implements AutoCloseable {
         directory = scratch.resolve("cluster");
         tidemark = CommandLine.inThisJvm(scratch);
         dev(tidemark, "start --brokers=4");
-        List<Endpoint> bootstrap = Stream.of(CommandLine.bootstrapOf(directory).split(",")).map(Endpoint::parse).toList();
+        List<Endpoint> bootstrap = Stream.of(CommandLine.bootstrapOf(directory).split(","))
+                .map(Endpoint::parse)
+                .toList();
         admin = Tidemark.admin(new Admin.Settings(bootstrap, Duration.ofSeconds(30)));
         producer = Tidemark.producer(ProducerConfig.of(bootstrap));
-        load = ticks.scheduleWithFixedDelay(() -> { var unused = sendToAll(1); }, 0, 500, TimeUnit.MILLISECONDS);
+        load = ticks.scheduleWithFixedDelay(
+                () -> {
+                    var unused = sendToAll(1);
+                },
+                0,
+                500,
+                TimeUnit.MILLISECONDS);
     }
 
     /** Demotions are off, because a busy machine would cause some. The mode is, so that filling the topics raises no throttle. */
     void shortenTimes() {
         run("config set cluster autopilot.mode=off broker.silence.timeout.ms=0 broker.slow.threshold.ms=0"
-                + " autopilot.throttle.bytes.per.second=100000 autopilot.disk.percent=95 autopilot.broker.gone.ms=" + GONE.toMillis()
+                + " autopilot.throttle.bytes.per.second=100000 autopilot.disk.percent=95 autopilot.broker.gone.ms="
+                + GONE.toMillis()
                 + " autopilot.settle.ms=" + SETTLE.toMillis());
     }
 
@@ -90,7 +99,13 @@ final class PilotedCluster implements AutoCloseable {
         for (String topic : topics) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 String key = Long.toString(sent.incrementAndGet());
-                ProducerRecord record = new ProducerRecord(topic, partition, null, StandardCharsets.UTF_8.encode(key), ByteBuffer.allocate(bytes), List.of());
+                ProducerRecord record = new ProducerRecord(
+                        topic,
+                        partition,
+                        null,
+                        StandardCharsets.UTF_8.encode(key),
+                        ByteBuffer.allocate(bytes),
+                        List.of());
                 all.add(producer.send(record).thenRun(() -> acknowledged.add(key)));
             }
         }
@@ -112,16 +127,24 @@ final class PilotedCluster implements AutoCloseable {
     /** Kills a broker that is not the controller, and returns its id. */
     int killOne() {
         Metadata now = metadata();
-        int victim = now.brokers().keySet().stream().filter(id -> id != now.controllerId()).findFirst().orElseThrow();
+        int victim = now.brokers().keySet().stream()
+                .filter(id -> id != now.controllerId())
+                .findFirst()
+                .orElseThrow();
         dev(tidemark, "kill " + victim);
         return victim;
     }
 
     /** Returns the ids of the restarted brokers. */
     List<Integer> restartAll(CommandLine build) {
-        List<String> words = new ArrayList<>(List.of(words("broker rolling-restart --yes --checks=1 --interval=0s --output=name --journal=" + scratch.resolve("journal"))));
+        List<String> words = new ArrayList<>(
+                List.of(words("broker rolling-restart --yes --checks=1 --interval=0s --output=name --journal="
+                        + scratch.resolve("journal"))));
         words.add("--exec=" + build.executable() + " dev restart {id} --dir " + directory);
-        return tidemark.run(words.toArray(String[]::new)).lines().map(Integer::valueOf).toList();
+        return tidemark.run(words.toArray(String[]::new))
+                .lines()
+                .map(Integer::valueOf)
+                .toList();
     }
 
     /** Takes a backup, goes on for a moment, kills everything, and starts ZooKeeper from the backup. */
@@ -159,7 +182,10 @@ final class PilotedCluster implements AutoCloseable {
 
     SortedMap<TopicPartition, Metadata.Partition> partitions() {
         SortedMap<TopicPartition, Metadata.Partition> all = new TreeMap<>();
-        metadata().topics().forEach((name, topic) -> topic.partitions().forEach((number, state) -> all.put(new TopicPartition(name, number), state)));
+        metadata()
+                .topics()
+                .forEach((name, topic) -> topic.partitions()
+                        .forEach((number, state) -> all.put(new TopicPartition(name, number), state)));
         return all;
     }
 
@@ -186,7 +212,8 @@ final class PilotedCluster implements AutoCloseable {
         sendToAll(1).join();
         List<String> expected = List.copyOf(acknowledged);
         List<String> read = topics.stream()
-                .flatMap(topic -> run("consume " + topic + " -o start -e -f %k\\n").lines())
+                .flatMap(topic ->
+                        run("consume " + topic + " -o start -e -f %k\\n").lines())
                 .toList();
         assertThat(read).doesNotHaveDuplicates().containsAll(expected);
     }

@@ -31,9 +31,14 @@ final class SelfHealingDemoIT {
         assertThat(figure(report, "fill", "partitions")).isEqualTo(9);
         assertThat(figure(report, "rebuild", "partitions")).isEqualTo(9);
         assertThat(figure(report, "silence", "partitions")).isPositive();
-        assertThat(figure(report, "silence", "longestWaitMs")).as("under a session's 6 s").isBetween(1_000L, 5_900L);
-        assertThat(report.get("consumed").getAsLong()).isGreaterThan(1_000).isEqualTo(report.get("acked").getAsLong());
-        assertThat(List.of("lost", "duplicated", "outOfOrder")).allMatch(key -> report.get(key).getAsLong() == 0);
+        assertThat(figure(report, "silence", "longestWaitMs"))
+                .as("under a session's 6 s")
+                .isBetween(1_000L, 5_900L);
+        assertThat(report.get("consumed").getAsLong())
+                .isGreaterThan(1_000)
+                .isEqualTo(report.get("acked").getAsLong());
+        assertThat(List.of("lost", "duplicated", "outOfOrder"))
+                .allMatch(key -> report.get(key).getAsLong() == 0);
     }
 
     private static long figure(JsonObject report, String scene, String key) {

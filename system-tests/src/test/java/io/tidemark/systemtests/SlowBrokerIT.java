@@ -79,11 +79,14 @@ final class SlowBrokerIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void shouldRouteAroundOneSlowBrokerAndCallItBackWhenItIsNeeded() {
-        List<Endpoint> endpoints = Stream.of(CommandLine.bootstrapOf(cluster).split(",", -1)).map(Endpoint::parse).toList();
+        List<Endpoint> endpoints = Stream.of(CommandLine.bootstrapOf(cluster).split(",", -1))
+                .map(Endpoint::parse)
+                .toList();
         try (Admin admin = Tidemark.admin(new Admin.Settings(endpoints, Duration.ofSeconds(20)));
                 TimedLoad load = new TimedLoad(endpoints, "t", PARTITIONS)) {
             delayAll(admin);
-            Duration healthy = print("p99, healthy", load.percentile(99, System.nanoTime() + FORGOTTEN.toNanos(), SPAN));
+            Duration healthy =
+                    print("p99, healthy", load.percentile(99, System.nanoTime() + FORGOTTEN.toNanos(), SPAN));
             assertThat(isAnySlow(admin)).isFalse();
 
             long delayedNs = System.nanoTime();
@@ -91,16 +94,20 @@ final class SlowBrokerIT {
             await(() -> isExcluded(admin));
             print("excluded after", Duration.ofNanos(System.nanoTime() - delayedNs));
             print("p99, one broker slow", load.percentile(99, delayedNs, SPAN));
-            Duration relieved = print("p99, from 45 s on", load.percentile(99, delayedNs + RELIEVED_WITHIN.toNanos(), SPAN));
+            Duration relieved =
+                    print("p99, from 45 s on", load.percentile(99, delayedNs + RELIEVED_WITHIN.toNanos(), SPAN));
 
             drainAnother();
             await(() -> isExcluded(admin));
             long killedNs = System.nanoTime();
             processes.get(0).destroyForcibly();
-            Duration paused = print("longest wait when another is killed", load.percentile(100, killedNs, Duration.ofSeconds(1)));
+            Duration paused =
+                    print("longest wait when another is killed", load.percentile(100, killedNs, Duration.ofSeconds(1)));
 
             long acknowledged = load.finish();
-            assertThat(tidemark.run("consume", "t", "-o", "start", "-e", "-f", "%o\\n", bootstrap).lines().count())
+            assertThat(tidemark.run("consume", "t", "-o", "start", "-e", "-f", "%o\\n", bootstrap)
+                            .lines()
+                            .count())
                     .isEqualTo(acknowledged);
             assertThat(paused).isLessThan(Duration.ofSeconds(3));
             assertThat(relieved).isLessThan(healthy.multipliedBy(2));
@@ -130,7 +137,8 @@ final class SlowBrokerIT {
     }
 
     private static boolean isAnySlow(Admin admin) {
-        return admin.describeBrokers().join().stream().anyMatch(broker -> !broker.slow().isEmpty());
+        return admin.describeBrokers().join().stream()
+                .anyMatch(broker -> !broker.slow().isEmpty());
     }
 
     private static boolean isExcluded(Admin admin) {

@@ -34,8 +34,10 @@ final class TimedLoad implements AutoCloseable {
     private void send(String topic, int partitions) {
         for (int partition = 0; partition < partitions; partition++) {
             long nowNs = System.nanoTime();
-            ProducerRecord record = new ProducerRecord(topic, partition, null, null, ByteBuffer.allocate(100), List.of());
-            sent.add(new Sent(nowNs, producer.send(record).thenApply(where -> Duration.ofNanos(System.nanoTime() - nowNs))));
+            ProducerRecord record =
+                    new ProducerRecord(topic, partition, null, null, ByteBuffer.allocate(100), List.of());
+            sent.add(new Sent(
+                    nowNs, producer.send(record).thenApply(where -> Duration.ofNanos(System.nanoTime() - nowNs))));
         }
     }
 

@@ -37,7 +37,15 @@ final class RebuildIT {
                 Admin admin = Tidemark.admin(new Admin.Settings(Clients.endpoints(cluster.bootstrap()), PATIENCE))) {
             cluster.createTopic("orders", 3);
             Clients.produce(cluster, "orders", "one");
-            set(admin, Map.of("autopilot.broker.gone.ms", "1000", "autopilot.settle.ms", "500", "autopilot.disk.percent", "95"));
+            set(
+                    admin,
+                    Map.of(
+                            "autopilot.broker.gone.ms",
+                            "1000",
+                            "autopilot.settle.ms",
+                            "500",
+                            "autopilot.disk.percent",
+                            "95"));
             int lost = admin.describeLiveBrokers().join().controllerId();
             int held = admin.describeCluster().join().replicasByBroker().get(lost);
 
@@ -49,10 +57,12 @@ final class RebuildIT {
 
             set(admin, Map.of("autopilot.mode", "repair"));
             eventually(() -> assertThat(status(admin).history())
-                    .anyMatch(each -> each.action().equals("rebuild") && each.outcome().matches("(\\d+) of \\1 moves done")));
+                    .anyMatch(each ->
+                            each.action().equals("rebuild") && each.outcome().matches("(\\d+) of \\1 moves done")));
             eventually(() -> assertThat(admin.describeCluster().join().topics().values())
                     .flatMap(topic -> topic.partitions().values())
-                    .allSatisfy(partition -> assertThat(partition.isr()).hasSize(3).doesNotContain(lost)));
+                    .allSatisfy(
+                            partition -> assertThat(partition.isr()).hasSize(3).doesNotContain(lost)));
             eventually(() -> assertThat(findings(admin)).containsExactly(Finding.Kind.BROKER_GONE));
 
             admin.removeBroker(lost).join();
@@ -61,7 +71,10 @@ final class RebuildIT {
             eventually(() -> assertThat(status(admin).readAtMs()).isZero());
         }
         try (Stream<Path> files = Files.list(audit)) {
-            assertThat(files).anySatisfy(file -> assertThat(file).content().contains("StartReassignment", "reassignment:autopilot-rebuild-"));
+            assertThat(files)
+                    .anySatisfy(file -> assertThat(file)
+                            .content()
+                            .contains("StartReassignment", "reassignment:autopilot-rebuild-"));
         }
     }
 
@@ -81,6 +94,9 @@ final class RebuildIT {
     }
 
     private static void set(Admin admin, Map<String, String> settings) {
-        admin.alterBrokerConfigs(new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(settings), new TreeSet<>()), Wire.Effect.APPLIED).join();
+        admin.alterBrokerConfigs(
+                        new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(settings), new TreeSet<>()),
+                        Wire.Effect.APPLIED)
+                .join();
     }
 }

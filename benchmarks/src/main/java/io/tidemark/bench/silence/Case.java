@@ -36,10 +36,16 @@ record Case(Layout layout, Fault fault, Victim victim, int rounds, boolean withD
 
     static Case parse(String text) {
         String[] parts = text.toUpperCase(Locale.ROOT).split(":", -1);
-        if (!text.matches("(separate|shared|kafka):(drop|stop|hang):(leader|controller|zookeeper):[1-9]\\d{0,3}(:defaults)?")) {
+        if (!text.matches(
+                "(separate|shared|kafka):(drop|stop|hang):(leader|controller|zookeeper):[1-9]\\d{0,3}(:defaults)?")) {
             throw new IllegalArgumentException("a case is " + FORM);
         }
-        Case parsed = new Case(Layout.valueOf(parts[0]), Fault.valueOf(parts[1]), Victim.valueOf(parts[2]), Integer.parseInt(parts[3]), parts.length == 5);
+        Case parsed = new Case(
+                Layout.valueOf(parts[0]),
+                Fault.valueOf(parts[1]),
+                Victim.valueOf(parts[2]),
+                Integer.parseInt(parts[3]),
+                parts.length == 5);
         if (parsed.victim == Victim.ZOOKEEPER && parsed.layout != Layout.SHARED) {
             throw new IllegalArgumentException("only in the layout shared does a broker's host run ZooKeeper");
         }
@@ -50,13 +56,18 @@ record Case(Layout layout, Fault fault, Victim victim, int rounds, boolean withD
         return switch (victim) {
             case CONTROLLER -> controller;
             case ZOOKEEPER -> zooKeeperLeader;
-            case LEADER -> Hosts.IDS.stream().filter(id -> id != controller && id != zooKeeperLeader).findFirst().orElseThrow();
+            case LEADER ->
+                Hosts.IDS.stream()
+                        .filter(id -> id != controller && id != zooKeeperLeader)
+                        .findFirst()
+                        .orElseThrow();
         };
     }
 
     /** Names all roles of the victim, which may have more than were asked for. */
     String title(int controller, int zooKeeperLeader) {
         int host = choose(controller, zooKeeperLeader);
-        return (layout + " " + fault).toLowerCase(Locale.ROOT) + " leader" + (host == controller ? "+controller" : "") + (host == zooKeeperLeader ? "+zookeeper" : "");
+        return (layout + " " + fault).toLowerCase(Locale.ROOT) + " leader" + (host == controller ? "+controller" : "")
+                + (host == zooKeeperLeader ? "+zookeeper" : "");
     }
 }

@@ -1,9 +1,9 @@
 package io.tidemark.bench.silence;
 
-import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
-import java.net.Socket;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,11 @@ final class Hosts {
     List<String> on(int id, List<String> command) {
         List<String> words = new ArrayList<>();
         if (id != OWN) {
-            words.addAll(List.of("nsenter", "--net", "--target", Long.toString(holders.get(id - 1).pid())));
+            words.addAll(List.of(
+                    "nsenter",
+                    "--net",
+                    "--target",
+                    Long.toString(holders.get(id - 1).pid())));
         }
         words.addAll(command);
         return words;

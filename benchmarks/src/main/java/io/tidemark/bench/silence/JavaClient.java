@@ -14,7 +14,13 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Kafka's Java client. */
 final class JavaClient implements LoadClient {
     /** As in docs/kafka.md. */
-    static final Map<String, Object> TUNED = Map.of("request.timeout.ms", "3000", "socket.connection.setup.timeout.ms", "1000", "socket.connection.setup.timeout.max.ms", "3000");
+    static final Map<String, Object> TUNED = Map.of(
+            "request.timeout.ms",
+            "3000",
+            "socket.connection.setup.timeout.ms",
+            "1000",
+            "socket.connection.setup.timeout.max.ms",
+            "3000");
 
     private final String topic;
     private final Listener listener;
@@ -32,24 +38,30 @@ final class JavaClient implements LoadClient {
 
     static KafkaConsumer<byte[], byte[]> consumer(String topic, Map<String, Object> config) {
         var opened = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        opened.assign(Operator.PARTITIONS.stream().map(each -> new TopicPartition(topic, each)).toList());
+        opened.assign(Operator.PARTITIONS.stream()
+                .map(each -> new TopicPartition(topic, each))
+                .toList());
         opened.assignment().forEach(each -> opened.seek(each, 0));
         return opened;
     }
 
     @Override
     public void send(int partition, int id) {
-        var unused = producer.send(new ProducerRecord<>(topic, partition, null, Ledger.value(id)), (written, failure) -> {
-            if (failure == null) {
-                listener.on(Ledger.Event.ACKNOWLEDGED, partition, id);
-            }
-        });
+        var unused =
+                producer.send(new ProducerRecord<>(topic, partition, null, Ledger.value(id)), (written, failure) -> {
+                    if (failure == null) {
+                        listener.on(Ledger.Event.ACKNOWLEDGED, partition, id);
+                    }
+                });
     }
 
     @Override
     public void poll() {
         for (var each : consumer.poll(POLL)) {
-            listener.on(Ledger.Event.READ, each.partition(), ByteBuffer.wrap(each.value()).getInt());
+            listener.on(
+                    Ledger.Event.READ,
+                    each.partition(),
+                    ByteBuffer.wrap(each.value()).getInt());
         }
     }
 

@@ -34,7 +34,8 @@ final class Load implements AutoCloseable {
     }
 
     void add(String name, Opener opener) throws IOException {
-        LoadClient client = opener.open((event, partition, id) -> ledger.note(name, event, partition, id, Waiting.CLOCK.monotonicNs()));
+        LoadClient client = opener.open(
+                (event, partition, id) -> ledger.note(name, event, partition, id, Waiting.CLOCK.monotonicNs()));
         clients.put(name, client);
         repeat(client::poll);
         repeat(() -> {
@@ -52,8 +53,9 @@ final class Load implements AutoCloseable {
     /** Whether every client has written and read every partition since the ledger's mark. Throws what a client has thrown. */
     boolean flows() {
         loops.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-        return names().stream().allMatch(name -> Stream.of(Ledger.Event.values())
-                .allMatch(event -> Double.isFinite(ledger.pauseSeconds(name, event, Operator.PARTITIONS))));
+        return names().stream()
+                .allMatch(name -> Stream.of(Ledger.Event.values())
+                        .allMatch(event -> Double.isFinite(ledger.pauseSeconds(name, event, Operator.PARTITIONS))));
     }
 
     private void repeat(Step step) {

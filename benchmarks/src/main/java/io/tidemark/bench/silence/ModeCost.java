@@ -34,7 +34,8 @@ final class ModeCost {
     }
 
     static void measure(int pairs, Figures figures) throws InterruptedException {
-        Operator.create(TOPIC, Map.of("segment.bytes", "33554432", "retention.bytes", "33554432", "file.delete.delay.ms", "0"));
+        Operator.create(
+                TOPIC, Map.of("segment.bytes", "33554432", "retention.bytes", "33554432", "file.delete.delay.ms", "0"));
         double[] percents = new double[pairs];
         try (Producer producer = Tidemark.producer(ProducerConfig.of(Operator.BOOTSTRAP));
                 Admin admin = Operator.tidemark()) {
@@ -60,8 +61,15 @@ final class ModeCost {
 
     static String summary(double... percents) {
         double mean = Arrays.stream(percents).average().orElseThrow();
-        double variance = Arrays.stream(percents).map(each -> (each - mean) * (each - mean)).sum() / (percents.length - 1);
-        return String.format(Locale.ROOT, "the mode on costs %.1f %% of throughput, with a standard error of %.1f", mean, Math.sqrt(variance / percents.length));
+        double variance = Arrays.stream(percents)
+                        .map(each -> (each - mean) * (each - mean))
+                        .sum()
+                / (percents.length - 1);
+        return String.format(
+                Locale.ROOT,
+                "the mode on costs %.1f %% of throughput, with a standard error of %.1f",
+                mean,
+                Math.sqrt(variance / percents.length));
     }
 
     private double rateWith(String wanted) throws InterruptedException {
@@ -79,12 +87,13 @@ final class ModeCost {
         int sent = 0;
         while (Waiting.CLOCK.monotonicNs() - startNs < time.toNanos()) {
             room.acquire();
-            producer.send(NativeClient.record(TOPIC, sent % Operator.PARTITIONS.size(), sent), (written, offset, error) -> {
-                if (error != null) {
-                    failure = error;
-                }
-                room.release();
-            });
+            producer.send(
+                    NativeClient.record(TOPIC, sent % Operator.PARTITIONS.size(), sent), (written, offset, error) -> {
+                        if (error != null) {
+                            failure = error;
+                        }
+                        room.release();
+                    });
             sent++;
         }
         producer.flush();

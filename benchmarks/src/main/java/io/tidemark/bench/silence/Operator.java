@@ -29,8 +29,11 @@ final class Operator {
     /** Broker n leads partition n - 1. */
     static final List<Integer> PARTITIONS = List.of(0, 1, 2);
 
-    static final List<Endpoint> BOOTSTRAP = Hosts.IDS.stream().map(id -> new Endpoint(Hosts.address(id), ServerSettings.GRPC_PORT)).toList();
-    static final Map<String, Object> KAFKA_BOOTSTRAP = Map.of("bootstrap.servers", Hosts.addresses(ServerSettings.KAFKA_PORT));
+    static final List<Endpoint> BOOTSTRAP = Hosts.IDS.stream()
+            .map(id -> new Endpoint(Hosts.address(id), ServerSettings.GRPC_PORT))
+            .toList();
+    static final Map<String, Object> KAFKA_BOOTSTRAP =
+            Map.of("bootstrap.servers", Hosts.addresses(ServerSettings.KAFKA_PORT));
 
     private Operator() {}
 
@@ -39,7 +42,8 @@ final class Operator {
     }
 
     static void setMode(io.tidemark.client.admin.Admin admin, String mode) {
-        ConfigChange change = new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("autopilot.mode", mode)), new TreeSet<>());
+        ConfigChange change =
+                new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("autopilot.mode", mode)), new TreeSet<>());
         admin.alterBrokerConfigs(change, Wire.Effect.APPLIED).join();
     }
 
@@ -55,18 +59,23 @@ final class Operator {
     }
 
     static void awaitBrokers() {
-        await("all brokers are live", admin -> join(admin.describeCluster().nodes()).size() == Hosts.IDS.size());
+        await(
+                "all brokers are live",
+                admin -> join(admin.describeCluster().nodes()).size() == Hosts.IDS.size());
     }
 
     static void create(String topic, Map<String, String> configs) {
         Map<Integer, List<Integer>> replicas = Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2));
         try (Admin admin = Admin.create(KAFKA_BOOTSTRAP)) {
-            join(admin.createTopics(List.of(new NewTopic(topic, replicas).configs(configs))).all());
+            join(admin.createTopics(List.of(new NewTopic(topic, replicas).configs(configs)))
+                    .all());
         }
         // If a Kafka leader refuses a producer's first batch and takes its second, the first stays out of sequence.
         Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
         PARTITIONS.forEach(each -> ends.put(new TopicPartition(topic, each), OffsetSpec.latest()));
-        await("the leaders serve " + topic, admin -> join(admin.listOffsets(ends).all()).size() == ends.size());
+        await(
+                "the leaders serve " + topic,
+                admin -> join(admin.listOffsets(ends).all()).size() == ends.size());
     }
 
     static void awaitInSync(String topic) {
@@ -76,7 +85,10 @@ final class Operator {
     /** The brokers that no longer lead their partition of the topic. */
     static List<Integer> deposed(String topic) {
         try (Admin admin = Admin.create(KAFKA_BOOTSTRAP)) {
-            return partitions(admin, topic).filter(each -> !each.replicas().get(0).equals(each.leader())).map(each -> each.partition() + 1).toList();
+            return partitions(admin, topic)
+                    .filter(each -> !each.replicas().get(0).equals(each.leader()))
+                    .map(each -> each.partition() + 1)
+                    .toList();
         }
     }
 
@@ -86,7 +98,8 @@ final class Operator {
         try (var consumer = JavaClient.consumer(topic, KAFKA_BOOTSTRAP)) {
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
             Waiting.require(topic + " is read", () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(each -> ids.add(ByteBuffer.wrap(each.value()).getInt()));
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(each -> ids.add(ByteBuffer.wrap(each.value()).getInt()));
                 return ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
             });
         }
@@ -104,7 +117,8 @@ final class Operator {
     }
 
     private static Stream<TopicPartitionInfo> partitions(Admin admin, String topic) {
-        return join(admin.describeTopics(List.of(topic)).allTopicNames()).values().stream().flatMap(each -> each.partitions().stream());
+        return join(admin.describeTopics(List.of(topic)).allTopicNames()).values().stream()
+                .flatMap(each -> each.partitions().stream());
     }
 
     private static void await(String what, Predicate<Admin> condition) {

@@ -13,7 +13,8 @@ import java.util.Objects;
 /** librdkafka, in a process that runs {@code rdkafka.py}. */
 final class RdKafkaClient implements LoadClient {
     /** As in docs/kafka.md. */
-    static final Map<String, Object> TUNED = Map.of("socket.timeout.ms", "3000", "request.timeout.ms", "3000", "socket.connection.setup.timeout.ms", "3000");
+    static final Map<String, Object> TUNED = Map.of(
+            "socket.timeout.ms", "3000", "request.timeout.ms", "3000", "socket.connection.setup.timeout.ms", "3000");
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
@@ -26,17 +27,25 @@ final class RdKafkaClient implements LoadClient {
 
     RdKafkaClient(Program program, String topic, Map<String, Object> settings, Listener listener) throws IOException {
         this.listener = listener;
-        List<String> command = new ArrayList<>(List.of(program.python(), program.script().toString(), topic,
-                Integer.toString(Operator.PARTITIONS.size()), Integer.toString(Ledger.RECORD_BYTES)));
+        List<String> command = new ArrayList<>(List.of(
+                program.python(),
+                program.script().toString(),
+                topic,
+                Integer.toString(Operator.PARTITIONS.size()),
+                Integer.toString(Ledger.RECORD_BYTES)));
         Operator.KAFKA_BOOTSTRAP.forEach((key, value) -> command.add(key + "=" + value));
         settings.forEach((key, value) -> command.add(key + "=" + value));
         log = program.script().resolveSibling("rdkafka.log");
-        process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
     }
 
     @Override
     public void send(int partition, int id) throws IOException {
-        process.outputWriter(StandardCharsets.UTF_8).append(partition + " " + id + "\n").flush();
+        process.outputWriter(StandardCharsets.UTF_8)
+                .append(partition + " " + id + "\n")
+                .flush();
     }
 
     @Override

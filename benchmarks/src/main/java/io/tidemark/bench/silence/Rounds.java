@@ -124,7 +124,8 @@ final class Rounds {
         if (kind.fault() == Case.Fault.DROP && !Hosts.isSilent(victim, ServerSettings.KAFKA_PORT)) {
             throw new IllegalStateException("host " + victim + " still gets packets");
         }
-        List<Integer> followed = Operator.PARTITIONS.stream().filter(each -> each != victim - 1).toList();
+        List<Integer> followed =
+                Operator.PARTITIONS.stream().filter(each -> each != victim - 1).toList();
         for (String client : load.names()) {
             double write = ledger.pauseSeconds(client, Ledger.Event.ACKNOWLEDGED, List.of(victim - 1));
             double read = ledger.pauseSeconds(client, Ledger.Event.READ, List.of(victim - 1));
@@ -132,7 +133,13 @@ final class Rounds {
             figures.add(title + ": " + client, "write, s", write);
             figures.add(title + ": " + client, "read, s", read);
             figures.add(title + ": " + client, "write where it followed, s", others);
-            System.err.printf(Locale.ROOT, "  %-18s write %.2f, read %.2f, where it followed %.2f%n", client, write, read, others);
+            System.err.printf(
+                    Locale.ROOT,
+                    "  %-18s write %.2f, read %.2f, where it followed %.2f%n",
+                    client,
+                    write,
+                    read,
+                    others);
         }
         return victim;
     }

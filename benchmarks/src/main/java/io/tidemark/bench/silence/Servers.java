@@ -42,9 +42,18 @@ final class Servers implements AutoCloseable {
             startZooKeeper(Hosts.OWN);
         }
         for (int id : Hosts.IDS) {
-            Path config = Files.write(file(id, "broker.properties"), ServerSettings.broker(layout, id, file(id, "data")));
+            Path config =
+                    Files.write(file(id, "broker.properties"), ServerSettings.broker(layout, id, file(id, "data")));
             if (layout == Case.Layout.KAFKA) {
-                Hosts.run(java(setup.kafkaJars(), "-XX:TieredStopAtLevel=1", "kafka.tools.StorageTool", "format", "-t", KAFKA_CLUSTER_ID, "-c", config.toString()));
+                Hosts.run(java(
+                        setup.kafkaJars(),
+                        "-XX:TieredStopAtLevel=1",
+                        "kafka.tools.StorageTool",
+                        "format",
+                        "-t",
+                        KAFKA_CLUSTER_ID,
+                        "-c",
+                        config.toString()));
             } else if (layout == Case.Layout.SHARED) {
                 startZooKeeper(id);
             }
@@ -58,7 +67,13 @@ final class Servers implements AutoCloseable {
         switch (fault) {
             case DROP -> hosts.setForwarding(id, false);
             case HANG -> Files.createFile(file(id, "hang"));
-            case STOP -> Hosts.run(List.of("sh", "-c", processesOn(id).stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" ", "kill -STOP ", ""))));
+            case STOP ->
+                Hosts.run(List.of(
+                        "sh",
+                        "-c",
+                        processesOn(id).stream()
+                                .map(each -> Long.toString(each.pid()))
+                                .collect(Collectors.joining(" ", "kill -STOP ", ""))));
         }
     }
 
@@ -86,7 +101,10 @@ final class Servers implements AutoCloseable {
     /** The host of ZooKeeper's leader; -1 if no broker's host runs a member. */
     int zooKeeperLeader() {
         return layout == Case.Layout.SHARED
-                ? Hosts.IDS.stream().filter(id -> zooKeeperStatus(id).contains("Mode: leader")).findFirst().orElseThrow()
+                ? Hosts.IDS.stream()
+                        .filter(id -> zooKeeperStatus(id).contains("Mode: leader"))
+                        .findFirst()
+                        .orElseThrow()
                 : -1;
     }
 
@@ -103,14 +121,30 @@ final class Servers implements AutoCloseable {
 
     private void startBroker(int id) throws IOException {
         String config = file(id, "broker.properties").toString();
-        List<String> command = new ArrayList<>(List.of("env", "JAVA_HOME=" + JAVA_HOME, "LD_PRELOAD=" + setup.preload(),
-                "HANG_FLAG=" + file(id, "hang"), "HANG_DIR=" + file(id, "data"), "TIDEMARK_HEAP_OPTS=-Xms1g -Xmx1g", "TIDEMARK_LOG_DIR=" + file(id, "logs")));
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "JAVA_HOME=" + JAVA_HOME,
+                "LD_PRELOAD=" + setup.preload(),
+                "HANG_FLAG=" + file(id, "hang"),
+                "HANG_DIR=" + file(id, "data"),
+                "TIDEMARK_HEAP_OPTS=-Xms1g -Xmx1g",
+                "TIDEMARK_LOG_DIR=" + file(id, "logs")));
         if (layout == Case.Layout.KAFKA) {
-            command.addAll(java(setup.kafkaJars(), "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "kafka.Kafka", config));
+            command.addAll(java(
+                    setup.kafkaJars(),
+                    "-Xms1g",
+                    "-Xmx1g",
+                    "-XX:+UseG1GC",
+                    "-XX:MaxGCPauseMillis=20",
+                    "kafka.Kafka",
+                    config));
         } else {
             int member = layout == Case.Layout.SHARED ? id : Hosts.OWN;
-            Waiting.require("ZooKeeper serves on host " + member, () -> zooKeeperStatus(member).contains("Mode: "));
-            command.addAll(List.of(setup.distribution().resolve("bin/tidemark-server").toString(), "--config", config));
+            Waiting.require(
+                    "ZooKeeper serves on host " + member,
+                    () -> zooKeeperStatus(member).contains("Mode: "));
+            command.addAll(
+                    List.of(setup.distribution().resolve("bin/tidemark-server").toString(), "--config", config));
         }
         launch(id, command, "broker.out");
     }
@@ -118,12 +152,21 @@ final class Servers implements AutoCloseable {
     private void startZooKeeper(int id) throws IOException {
         Path data = Files.createDirectories(file(id, "zookeeper"));
         Files.writeString(data.resolve("myid"), Integer.toString(id));
-        List<String> lines = new ArrayList<>(Files.readAllLines(setup.distribution().resolve("conf/zoo.cfg")));
+        List<String> lines =
+                new ArrayList<>(Files.readAllLines(setup.distribution().resolve("conf/zoo.cfg")));
         lines.addAll(ServerSettings.zooKeeper(id, data));
         lines.addAll(setup.zooKeeperSettings());
-        launch(id, java(setup.distribution().resolve("lib"), "-Xmx256m", "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
-                "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
-                "org.apache.zookeeper.server.quorum.QuorumPeerMain", Files.write(file(id, "zoo.cfg"), lines).toString()), "zookeeper.out");
+        launch(
+                id,
+                java(
+                        setup.distribution().resolve("lib"),
+                        "-Xmx256m",
+                        "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
+                        "-Dorg.slf4j.simpleLogger.showDateTime=true",
+                        "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
+                        "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+                        Files.write(file(id, "zoo.cfg"), lines).toString()),
+                "zookeeper.out");
     }
 
     /** Empty while the member does not listen. */
@@ -148,8 +191,12 @@ final class Servers implements AutoCloseable {
         // The kernel shares processors among sessions, so each server has its own, as in the other benchmarks.
         List<String> words = new ArrayList<>(List.of("setsid"));
         words.addAll(command);
-        processesOn(id).add(new ProcessBuilder(hosts.on(id, words)).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(file(id, output).toFile())).start());
+        processesOn(id)
+                .add(new ProcessBuilder(hosts.on(id, words))
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                                file(id, output).toFile()))
+                        .start());
     }
 
     private List<Process> processesOn(int id) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,7 +19,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** The command. */
 @Command(
@@ -36,9 +36,19 @@ public final class SilenceCompare implements Callable<Integer> {
     private Sites sites = new Sites();
 
     @Parameters(paramLabel = "CASE", description = Case.FORM)
-    private List<String> cases = List.of("separate:drop:leader:9", "separate:drop:leader:1:defaults", "separate:drop:controller:2",
-            "separate:stop:leader:2", "separate:stop:controller:1", "separate:hang:leader:2", "separate:hang:controller:1",
-            "shared:drop:leader:2", "shared:drop:controller:2", "shared:drop:zookeeper:2", "kafka:drop:leader:2", "kafka:drop:controller:2");
+    private List<String> cases = List.of(
+            "separate:drop:leader:9",
+            "separate:drop:leader:1:defaults",
+            "separate:drop:controller:2",
+            "separate:stop:leader:2",
+            "separate:stop:controller:1",
+            "separate:hang:leader:2",
+            "separate:hang:controller:1",
+            "shared:drop:leader:2",
+            "shared:drop:controller:2",
+            "shared:drop:zookeeper:2",
+            "kafka:drop:leader:2",
+            "kafka:drop:controller:2");
 
     @Option(names = "--clients", split = ",", description = "the clients that run side by side in each round")
     private List<Rounds.Library> libraries = List.of(Rounds.Library.values());
@@ -52,15 +62,22 @@ public final class SilenceCompare implements Callable<Integer> {
     @Option(names = "--python", description = "an interpreter that has the module confluent_kafka")
     private String python = "/usr/bin/python3";
 
-    @Option(names = "--cost", paramLabel = "PAIRS", description = "instead of cases: throughput with the mode off and on, 3 s a pair")
+    @Option(
+            names = "--cost",
+            paramLabel = "PAIRS",
+            description = "instead of cases: throughput with the mode off and on, 3 s a pair")
     private int pairs;
 
     /** Runs the command. */
     public static void main(String[] words) {
         // They log errors for a topic that is new, and for each close that does not wait.
         System.setProperty("org.slf4j.simpleLogger.log.org.apache.kafka", "off");
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        System.exit(new CommandLine(new SilenceCompare()).setCaseInsensitiveEnumValuesAllowed(true).execute(words));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        System.exit(new CommandLine(new SilenceCompare())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(words));
     }
 
     @Override
@@ -68,9 +85,11 @@ public final class SilenceCompare implements Callable<Integer> {
         if (pairs < 0 || pairs == 1) {
             throw new ParameterException(spec.commandLine(), "--cost needs at least 2 pairs");
         }
-        List<Case> chosen = pairs > 0 ? List.of() : cases.stream().map(this::parse).toList();
+        List<Case> chosen =
+                pairs > 0 ? List.of() : cases.stream().map(this::parse).toList();
         if (!chosen.isEmpty() && libraries.contains(Rounds.Library.LIBRDKAFKA)) {
-            System.err.print(Hosts.run(List.of(python, "-c", "import confluent_kafka as c; print('librdkafka', c.libversion()[0])")));
+            System.err.print(Hosts.run(
+                    List.of(python, "-c", "import confluent_kafka as c; print('librdkafka', c.libversion()[0])")));
         }
         Hosts hosts = new Hosts();
         sites.begin();
@@ -79,7 +98,8 @@ public final class SilenceCompare implements Callable<Integer> {
             if (pairs > 0) {
                 measureCost(hosts, figures);
             }
-            for (Case.Layout layout : chosen.stream().map(Case::layout).distinct().toList()) {
+            for (Case.Layout layout :
+                    chosen.stream().map(Case::layout).distinct().toList()) {
                 measure(chosen.stream().filter(each -> each.layout() == layout).toList(), hosts, figures);
             }
         } finally {
@@ -110,12 +130,14 @@ public final class SilenceCompare implements Callable<Integer> {
         Workspace.remove(directoryOf(Case.Layout.SEPARATE));
     }
 
-    private void measure(List<Case> ofOneLayout, Hosts hosts, Figures figures) throws IOException, InterruptedException {
+    private void measure(List<Case> ofOneLayout, Hosts hosts, Figures figures)
+            throws IOException, InterruptedException {
         Case.Layout layout = ofOneLayout.get(0).layout();
         String preload = "";
         if (ofOneLayout.stream().anyMatch(each -> each.fault() == Case.Fault.HANG)) {
             preload = sites.directory().resolve("hang.so").toString();
-            Hosts.run(List.of("cc", "-shared", "-fPIC", "-o", preload, unpack("hang.c").toString(), "-ldl"));
+            Hosts.run(List.of(
+                    "cc", "-shared", "-fPIC", "-o", preload, unpack("hang.c").toString(), "-ldl"));
         }
         try (Servers servers = servers(layout, hosts, preload)) {
             servers.start();
@@ -125,7 +147,8 @@ public final class SilenceCompare implements Callable<Integer> {
                     Operator.setMode(admin, mode);
                 }
             }
-            Rounds rounds = new Rounds(servers, libraries, new RdKafkaClient.Program(python, unpack("rdkafka.py")), figures);
+            Rounds rounds =
+                    new Rounds(servers, libraries, new RdKafkaClient.Program(python, unpack("rdkafka.py")), figures);
             for (Case each : ofOneLayout) {
                 rounds.run(each);
             }

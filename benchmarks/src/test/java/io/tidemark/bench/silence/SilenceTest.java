@@ -37,13 +37,15 @@ final class SilenceTest {
     @Test
     void shouldChooseAVictimAndNameAllItsRoles() {
         assertThat(Case.parse("shared:drop:leader:1").choose(1, 2)).isEqualTo(3);
-        assertThat(Case.parse("shared:stop:controller:1:defaults").title(2, 2)).isEqualTo("shared stop leader+controller+zookeeper");
+        assertThat(Case.parse("shared:stop:controller:1:defaults").title(2, 2))
+                .isEqualTo("shared stop leader+controller+zookeeper");
         assertThatThrownBy(() -> Case.parse("shared:drop:leader:0")).hasMessageContaining(Case.FORM);
         assertThatThrownBy(() -> Case.parse("kafka:drop:zookeeper:1")).hasMessageContaining("layout shared");
     }
 
     @Test
     void shouldGiveTheCostWithItsError() {
-        assertThat(ModeCost.summary(1, 3)).isEqualTo("the mode on costs 2.0 % of throughput, with a standard error of 1.0");
+        assertThat(ModeCost.summary(1, 3))
+                .isEqualTo("the mode on costs 2.0 % of throughput, with a standard error of 1.0");
     }
 }

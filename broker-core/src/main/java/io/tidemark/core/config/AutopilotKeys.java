@@ -34,8 +34,7 @@ final class AutopilotKeys {
             .withDefault(Long.toString(DEFAULTS.throttleBytesPerSecond()))
             .doc("What each broker may copy for the autopilot, on top of the moving partitions' inflow.");
     private static final ConfigKey<DailyWindow> WINDOW = ConfigKey.of(
-                    "autopilot.window",
-                    WINDOW_FORM, AutopilotKeys::window)
+                    "autopilot.window", WINDOW_FORM, AutopilotKeys::window)
             .withDefault(ALWAYS)
             .doc("When tuning may copy replicas. Repairs run at any time.");
     private static final ConfigKey<Long> SILENCE = offOrMillis("broker.silence.timeout.ms", 300)
@@ -59,7 +58,8 @@ final class AutopilotKeys {
         Map<String, String> texts = policy.configsOf(BrokerPolicy.CLUSTER);
         Config given = DEFINITION.parseKnown(texts);
         boolean understood = ALL.stream()
-                .allMatch(key -> !texts.containsKey(key.name()) || given.given(key).isPresent());
+                .allMatch(key ->
+                        !texts.containsKey(key.name()) || given.given(key).isPresent());
         return new AutopilotSettings(
                 given.given(MODE).filter(mode -> understood || !mode.demotes()).orElse(Mode.ADVISE),
                 given.given(GONE).map(Duration::ofMillis).orElse(DEFAULTS.gone()),

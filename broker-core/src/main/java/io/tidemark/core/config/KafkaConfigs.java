@@ -101,7 +101,8 @@ public final class KafkaConfigs {
         TopicKeys.withoutBrokerKey().forEach(key -> all.put(key.name(), LiveConfig.entry(key, Source.TOPIC, Map.of())));
         entries.forEach(entry -> all.put(entry.key(), entry));
         // Tools copy what they are shown to clusters of Kafka, which refuse these keys.
-        for (String own : List.of(TopicKeys.UPLOAD_INTERVAL.topic().name(), MirrorKeys.READ_ONLY, AutopilotSettings.PINNED)) {
+        for (String own :
+                List.of(TopicKeys.UPLOAD_INTERVAL.topic().name(), MirrorKeys.READ_ONLY, AutopilotSettings.PINNED)) {
             all.computeIfPresent(own, (key, entry) -> entry.source() == Source.TOPIC ? entry : null);
         }
         return List.copyOf(all.values());

@@ -28,7 +28,8 @@ public final class LiveConfig {
             .doc("Whether retention and compaction leave users' topics alone; a restore of ZooKeeper sets it.");
 
     /** The keys that a broker's file cannot set. Except for the autopilot's, they are listed only where they are set. */
-    static final ConfigDef WITHOUT_FILE = ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED)).with(AutopilotKeys.ALL);
+    static final ConfigDef WITHOUT_FILE =
+            ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED)).with(AutopilotKeys.ALL);
 
     /** What the controller reads or sets. */
     private static final List<ConfigKey<?>> CLUSTER_ONLY =
@@ -41,7 +42,8 @@ public final class LiveConfig {
 
     /** The narrowest source at which a broker's key can be set: BROKER, CLUSTER or FILE. */
     public static Source scope(String key) {
-        if (Stream.concat(CLUSTER_ONLY.stream(), AutopilotKeys.ALL.stream()).anyMatch(each -> each.name().equals(key))) {
+        if (Stream.concat(CLUSTER_ONLY.stream(), AutopilotKeys.ALL.stream())
+                .anyMatch(each -> each.name().equals(key))) {
             return Source.CLUSTER;
         }
         if (ReplicationThrottle.KEYS.find(key).isPresent()) {

@@ -187,7 +187,8 @@ final class TopicKeys {
 
     private static final ConfigKey<Boolean> PINNED = ConfigKey.bool(AutopilotSettings.PINNED)
             .withDefault("false")
-            .doc("Whether the autopilot moves the topic's replicas only to rebuild those of a lost broker; false by default.");
+            .doc(
+                    "Whether the autopilot moves the topic's replicas only to rebuild those of a lost broker; false by default.");
 
     /** The documented keys that only a topic has. */
     static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY, PINNED);

@@ -53,13 +53,19 @@ final class AutopilotKeysTest {
             broker.slow.threshold.ms            | 60001 | 10 to 60000, or 0 for off
             """)
     void shouldRefuseABadValueWithItsRange(String key, String value, String range) {
-        assertThat(LiveConfig.valueRefusal(Map.of(key, value)).orElseThrow()).contains(key).containsPattern(range);
+        assertThat(LiveConfig.valueRefusal(Map.of(key, value)).orElseThrow())
+                .contains(key)
+                .containsPattern(range);
     }
 
     @Test
     void shouldOnlyAdviseWhileAStoredValueIsNotUnderstood() {
-        assertThat(settings(Map.of("autopilot.mode", "on", "autopilot.window", "weekends")).mode()).isEqualTo(Mode.ADVISE);
-        assertThat(settings(Map.of("autopilot.mode", "off", "autopilot.window", "weekends")).mode()).isEqualTo(Mode.OFF);
+        assertThat(settings(Map.of("autopilot.mode", "on", "autopilot.window", "weekends"))
+                        .mode())
+                .isEqualTo(Mode.ADVISE);
+        assertThat(settings(Map.of("autopilot.mode", "off", "autopilot.window", "weekends"))
+                        .mode())
+                .isEqualTo(Mode.OFF);
         assertThat(settings(Map.of("autopilot.mode", "eager")).mode()).isEqualTo(Mode.ADVISE);
     }
 
@@ -76,14 +82,19 @@ final class AutopilotKeysTest {
     @Test
     void shouldSayWhereAndHowAKeyIsSet() {
         assertThat(LiveConfig.keyRefusal(1, "autopilot.mode").orElseThrow()).endsWith("set it for the cluster");
-        assertThat(LiveConfig.keyRefusal(BrokerPolicy.CLUSTER, "autopilot.mod").orElseThrow()).contains("\"autopilot.mode\"");
-        assertThat(BrokerConfig.parse(Map.of("autopilot.mode", "on"))).asString().contains("use tidemark config set cluster");
+        assertThat(LiveConfig.keyRefusal(BrokerPolicy.CLUSTER, "autopilot.mod").orElseThrow())
+                .contains("\"autopilot.mode\"");
+        assertThat(BrokerConfig.parse(Map.of("autopilot.mode", "on")))
+                .asString()
+                .contains("use tidemark config set cluster");
     }
 
     @Test
     void shouldTakeOnlyABooleanForAPin() {
-        assertThat(StoredSettings.isTopicSetting(AutopilotSettings.PINNED, "true")).isTrue();
-        assertThat(StoredSettings.isTopicSetting(AutopilotSettings.PINNED, "yes")).isFalse();
+        assertThat(StoredSettings.isTopicSetting(AutopilotSettings.PINNED, "true"))
+                .isTrue();
+        assertThat(StoredSettings.isTopicSetting(AutopilotSettings.PINNED, "yes"))
+                .isFalse();
     }
 
     private static AutopilotSettings settings(Map<String, String> overrides) {

@@ -28,7 +28,8 @@ final class ConfigurationPageTest {
     void shouldShowEveryKeyAsItIs() throws IOException {
         // given
         List<String> expected = Stream.concat(
-                        Stream.concat(BrokerConfig.definition().keys().stream(), AutopilotKeys.ALL.stream()).map(ConfigurationPageTest::brokerRow),
+                        Stream.concat(BrokerConfig.definition().keys().stream(), AutopilotKeys.ALL.stream())
+                                .map(ConfigurationPageTest::brokerRow),
                         TopicConfig.definition().keys().stream().map(ConfigurationPageTest::topicRow))
                 .toList();
 

@@ -79,7 +79,9 @@ final class AutopilotPlan implements Callable<Integer> {
         }
         if (status.readAtMs() == 0) {
             throw new CommandFailure(
-                    ExitCode.FAILED, "the autopilot has not read the cluster yet", "try again in a minute, or see tidemark autopilot status");
+                    ExitCode.FAILED,
+                    "the autopilot has not read the cluster yet",
+                    "try again in a minute, or see tidemark autopilot status");
         }
     }
 
@@ -90,7 +92,8 @@ final class AutopilotPlan implements Callable<Integer> {
                         .partitionOf(advised.move())
                         .filter(now -> now.movedBy().isEmpty()
                                 && now.state().replicas().equals(advised.move().from()))
-                        .map(now -> new Plan.Move(now.moveTo(advised.move().to()), advised.sizeBytes(), advised.reason()))
+                        .map(now ->
+                                new Plan.Move(now.moveTo(advised.move().to()), advised.sizeBytes(), advised.reason()))
                         .stream())
                 .toList();
         return new Plan(layout.clusterId(), moves, List.of(), 0);

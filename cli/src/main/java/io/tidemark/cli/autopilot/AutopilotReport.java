@@ -62,7 +62,9 @@ public final class AutopilotReport {
     /** Without a reading, no duty is known to be fine; a stuck one says why there is none. */
     public static List<DutyStatus> knownDuties(AutopilotStatus status) {
         boolean hasReading = status.mode() != Mode.OFF && status.readAtMs() != 0;
-        return status.duties().stream().filter(duty -> hasReading || duty.state() != State.FINE).toList();
+        return status.duties().stream()
+                .filter(duty -> hasReading || duty.state() != State.FINE)
+                .toList();
     }
 
     static int exitCode(AutopilotStatus status) {
@@ -73,7 +75,9 @@ public final class AutopilotReport {
 
     static void print(AutopilotStatus status, Output out) {
         String mode = "mode " + Output.word(status.mode()) + ": " + meaning(status.mode());
-        String reading = status.readAtMs() == 0 ? "it has not read the cluster yet" : "read at " + PlanFormat.time(status.readAtMs());
+        String reading = status.readAtMs() == 0
+                ? "it has not read the cluster yet"
+                : "read at " + PlanFormat.time(status.readAtMs());
         List<DutyStatus> duties = knownDuties(status);
         if (!duties.isEmpty()) {
             out.tree(json(status), List.of(mode, reading, ""), DUTIES, duties);

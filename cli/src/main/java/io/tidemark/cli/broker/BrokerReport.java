@@ -55,7 +55,9 @@ public final class BrokerReport {
     }
 
     static String state(BrokerStatus broker) {
-        return Output.word(broker.state()) + (broker.drained() ? ",drained" : "") + (broker.slow().isEmpty() ? "" : ",slow");
+        return Output.word(broker.state())
+                + (broker.drained() ? ",drained" : "")
+                + (broker.slow().isEmpty() ? "" : ",slow");
     }
 
     static String pinned(BrokerStatus broker) {

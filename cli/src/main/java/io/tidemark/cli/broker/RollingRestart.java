@@ -1,7 +1,5 @@
 package io.tidemark.cli.broker;
 
-import java.util.function.Predicate;
-import io.tidemark.model.StopObstacle;
 import io.tidemark.cli.broker.RestartJournal.Mark;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
@@ -11,12 +9,14 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.StopObstacle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * One broker's turn in a rolling restart: can-stop, drain, the operator's command, a new process that is in every

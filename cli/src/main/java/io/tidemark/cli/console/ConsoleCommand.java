@@ -1,7 +1,7 @@
 package io.tidemark.cli.console;
 
-import io.tidemark.cli.console.autopilot.AutopilotPage;
 import com.google.gson.JsonObject;
+import io.tidemark.cli.console.autopilot.AutopilotPage;
 import io.tidemark.cli.console.change.Changes;
 import io.tidemark.cli.console.change.CommandRunner;
 import io.tidemark.cli.console.clients.ClientPage;

@@ -55,7 +55,9 @@ final class ClusterParts {
                 json(
                         "mirrors.jsonl",
                         () -> unlessOlder(admin.mirrors().describe("").thenApply(ClusterParts::agreed))),
-                json("autopilot.jsonl", () -> unlessOlder(admin.describeAutopilot(false).thenApply(List::of))),
+                json(
+                        "autopilot.jsonl",
+                        () -> unlessOlder(admin.describeAutopilot(false).thenApply(List::of))),
                 json("health.jsonl", this::health),
                 new Part("groups.jsonl", this::groups)));
         for (Metadata.Broker broker : metadata.brokers().values()) {

@@ -122,11 +122,11 @@ final class SelfHealing {
         progress.step("the autopilot is on, with short times: it settles for " + SETTLE.toSeconds()
                 + " s (default 10 min), and gives up a broker after " + GONE.toSeconds() + " s (15 min)");
         SortedMap<String, String> configs = new TreeMap<>(Map.of("min.insync.replicas", "2"));
-        admin.createTopic(new Wire.TopicCreation(Demo.TOPIC, PARTITIONS, REPLICAS, configs)).join();
+        admin.createTopic(new Wire.TopicCreation(Demo.TOPIC, PARTITIONS, REPLICAS, configs))
+                .join();
         load.start();
         awaitWrites();
-        progress.step("producing with acks=all to " + PARTITIONS + " partitions of " + REPLICAS
-                + " replicas");
+        progress.step("producing with acks=all to " + PARTITIONS + " partitions of " + REPLICAS + " replicas");
         progress.step("see it in a browser: tidemark console -b " + cluster.bootstrap());
     }
 
@@ -151,14 +151,17 @@ final class SelfHealing {
                 .max(Comparator.comparingLong(this::ledBy))
                 .orElseThrow();
         long led = ledBy(broker);
-        announce("2. Broker " + broker + " falls silent (SIGSTOP): its connections stay open, as those of a dead VM do.");
+        announce("2. Broker " + broker
+                + " falls silent (SIGSTOP): its connections stay open, as those of a dead VM do.");
         cluster.pause(Integer.toString(broker));
         long startNs = begin();
         awaitWrites();
         Scene scene = end(broker, led, startNs);
         if (decisions().stream()
-                .noneMatch(each -> each.action().equals("silent") && each.subject().equals(Integer.toString(broker)))) {
-            progress.note("the autopilot did not demote it, so the ordinary 6 s limits did; is this machine overloaded?");
+                .noneMatch(
+                        each -> each.action().equals("silent") && each.subject().equals(Integer.toString(broker)))) {
+            progress.note(
+                    "the autopilot did not demote it, so the ordinary 6 s limits did; is this machine overloaded?");
         }
         progress.step("all partitions take writes again after " + Units.count(scene.tookMs()) + " ms");
         return scene;
@@ -211,7 +214,8 @@ final class SelfHealing {
     }
 
     private void showWaitFor(String what) {
-        counts.doing(() -> "waiting for " + what + "; " + Units.count(load.acked().cardinality()) + " acknowledged");
+        counts.doing(
+                () -> "waiting for " + what + "; " + Units.count(load.acked().cardinality()) + " acknowledged");
     }
 
     private void await(String what, BooleanSupplier condition) {
@@ -231,7 +235,8 @@ final class SelfHealing {
 
     /** The oldest first. Prints those that are new. */
     private List<Decision> decisions() {
-        List<Decision> all = new ArrayList<>(admin.describeAutopilot(false).join().history());
+        List<Decision> all =
+                new ArrayList<>(admin.describeAutopilot(false).join().history());
         Collections.reverse(all);
         for (Decision each : all) {
             if (shownDecisions.add(List.of(each.atMs(), each.action(), each.subject()))) {

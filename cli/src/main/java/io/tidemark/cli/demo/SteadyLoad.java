@@ -1,6 +1,5 @@
 package io.tidemark.cli.demo;
 
-import java.time.Duration;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.Tidemark;
@@ -8,6 +7,7 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.Clock;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.Executors;

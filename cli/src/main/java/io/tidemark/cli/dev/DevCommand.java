@@ -1,6 +1,5 @@
 package io.tidemark.cli.dev;
 
-import java.io.IOException;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.support.CommandFailure;
@@ -11,6 +10,7 @@ import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -77,7 +77,9 @@ final class InitialMode {
                 warn(mode, "the cluster has topics or a mode already");
             }
         } catch (CompletionException e) {
-            warn(mode, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+            warn(
+                    mode,
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         }
         Files.delete(file);
     }

@@ -127,7 +127,10 @@ public abstract class DecommissionCommand extends SessionCommand {
             if (plan.moves().isEmpty()) {
                 return reportEmpty(session);
             }
-            return submission.start(session, plan, rules.rules(), idPrefix()).map(status -> follow(session, status)).orElseGet(() -> run(session));
+            return submission
+                    .start(session, plan, rules.rules(), idPrefix())
+                    .map(status -> follow(session, status))
+                    .orElseGet(() -> run(session));
         }
 
         private int reportEmpty(Session session) {
@@ -138,7 +141,9 @@ public abstract class DecommissionCommand extends SessionCommand {
         /** A queued move is in no replica list yet, so the plan would miss it. The drain cancels the autopilot's. */
         private void requireNoneIncoming(Session session) {
             for (ReassignmentStatus other : session.active()) {
-                if (!other.isAutopilots() && ClusterLayout.unfinished(other).anyMatch(move -> move.to().contains(broker))) {
+                if (!other.isAutopilots()
+                        && ClusterLayout.unfinished(other)
+                                .anyMatch(move -> move.to().contains(broker))) {
                     throw new CommandFailure(
                             ExitCode.REFUSED,
                             "reassignment " + other.id() + " has broker " + broker + " as a target",

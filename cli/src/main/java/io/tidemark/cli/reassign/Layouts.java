@@ -22,25 +22,36 @@ public final class Layouts {
     private Layouts() {}
 
     /** What an operator plans from. The autopilot's moves give way, so they reserve nothing and their partitions are at the origin. */
-    public static ClusterLayout readForPlanning(Admin admin, Metadata metadata, List<ReassignmentStatus> reassignments) {
-        List<ReassignmentStatus> operators = reassignments.stream().filter(each -> !each.isAutopilots()).toList();
+    public static ClusterLayout readForPlanning(
+            Admin admin, Metadata metadata, List<ReassignmentStatus> reassignments) {
+        List<ReassignmentStatus> operators =
+                reassignments.stream().filter(each -> !each.isAutopilots()).toList();
         return atOrigins(read(admin, metadata, operators));
     }
 
     /** A partition that is moving though no operator moves it is the autopilot's. */
     private static ClusterLayout atOrigins(ClusterLayout layout) {
         SortedMap<TopicPartition, ClusterLayout.Partition> partitions = new TreeMap<>(layout.partitions());
-        partitions.replaceAll((name, each) -> each.state().isReassigning() && each.movedBy().isEmpty()
-                ? new ClusterLayout.Partition(each.topicId(), name, atOrigin(each.state()), each.copies(), "")
-                : each);
+        partitions.replaceAll(
+                (name, each) -> each.state().isReassigning() && each.movedBy().isEmpty()
+                        ? new ClusterLayout.Partition(each.topicId(), name, atOrigin(each.state()), each.copies(), "")
+                        : each);
         return new ClusterLayout(layout.clusterId(), layout.brokers(), partitions);
     }
 
     private static Metadata.Partition atOrigin(Metadata.Partition moving) {
         List<Integer> origin = moving.replicas().subList(0, moving.replicationFactor());
         return new Metadata.Partition(
-                moving.partition(), moving.leader(), moving.leaderEpoch(), moving.partitionEpoch(), origin,
-                moving.isr().stream().filter(origin::contains).toList(), moving.eligible(), moving.minIsr(), List.of(), List.of());
+                moving.partition(),
+                moving.leader(),
+                moving.leaderEpoch(),
+                moving.partitionEpoch(),
+                origin,
+                moving.isr().stream().filter(origin::contains).toList(),
+                moving.eligible(),
+                moving.minIsr(),
+                List.of(),
+                List.of());
     }
 
     /** Asks all brokers of the metadata at once. */

@@ -141,7 +141,8 @@ public final class ReassignCommand {
             }
             Optional<ReassignmentStatus> started = submission.start(session, check.remaining(), rules.rules(), "r-");
             // Without a move left, the second pass reports that there is nothing to do.
-            return started.map(status -> Submission.announce(session, status, watch)).orElseGet(() -> run(session));
+            return started.map(status -> Submission.announce(session, status, watch))
+                    .orElseGet(() -> run(session));
         }
     }
 

@@ -61,8 +61,10 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         if (id != null) {
             return status(id);
         }
-        List<ReassignmentStatus> all = reassignments().stream().filter(each -> !each.isAutopilots()).toList();
-        List<ReassignmentStatus> active = all.stream().filter(each -> !each.state().hasEnded()).toList();
+        List<ReassignmentStatus> all =
+                reassignments().stream().filter(each -> !each.isAutopilots()).toList();
+        List<ReassignmentStatus> active =
+                all.stream().filter(each -> !each.state().hasEnded()).toList();
         if (active.size() > 1) {
             throw new CommandFailure(
                     ExitCode.USAGE, active.size() + " reassignments are active: specify one", "tidemark reassign list");

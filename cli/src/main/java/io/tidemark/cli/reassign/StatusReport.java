@@ -80,7 +80,12 @@ public record StatusReport(CopyProgress progress, CopyRate rate) {
                         : " (" + status().movesPerBroker() + " per broker)")
                 + PlanFormat.window(status().window()) + ", owner "
                 + status().owner() + ", accepted " + PlanFormat.time(status().acceptedAtMs());
-        output.lines(json(), status().id(), status().isAutopilots() ? List.of(summary, pace, status().duty() + ": " + status().reason()) : List.of(summary, pace));
+        output.lines(
+                json(),
+                status().id(),
+                status().isAutopilots()
+                        ? List.of(summary, pace, status().duty() + ": " + status().reason())
+                        : List.of(summary, pace));
     }
 
     /** Short enough for one line of a terminal. */

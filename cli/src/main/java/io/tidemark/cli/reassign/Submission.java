@@ -112,8 +112,7 @@ final class Submission {
             if (moves.isEmpty()) {
                 return Optional.empty();
             }
-            CompletableFuture<ReassignmentStatus> answer =
-                    session.admin().startReassignment(spec(id, moves));
+            CompletableFuture<ReassignmentStatus> answer = session.admin().startReassignment(spec(id, moves));
             if (attempt == ATTEMPTS
                     || !answer.handle((accepted, failure) -> isStale(failure)).join()) {
                 return Optional.of(session.cluster().answer(WHAT + " " + id, answer));

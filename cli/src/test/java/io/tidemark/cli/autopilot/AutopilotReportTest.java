@@ -78,7 +78,9 @@ final class AutopilotReportTest {
 
     @Test
     void shouldSayWhyThereIsNoReading() {
-        assertThat(status(Statuses.unableToRead(), Output.Format.table)).contains("small heap", "raise it").doesNotContain("1970");
+        assertThat(status(Statuses.unableToRead(), Output.Format.table))
+                .contains("small heap", "raise it")
+                .doesNotContain("1970");
         assertThat(AutopilotReport.exitCode(Statuses.unableToRead())).isEqualTo(2);
     }
 

@@ -22,10 +22,13 @@ public final class Statuses {
                 60_000,
                 List.of(new Hold("broker-down", false, "down " + text, "start " + text)),
                 List.of(
-                        new DutyStatus(Duty.REBUILD, State.STUCK, "gone " + text, "add " + text, 0, List.of("t/0 " + text)),
+                        new DutyStatus(
+                                Duty.REBUILD, State.STUCK, "gone " + text, "add " + text, 0, List.of("t/0 " + text)),
                         new DutyStatus(Duty.FILL, State.ADVISED, "empty", "", 1_200, List.of()),
                         new DutyStatus(Duty.LOAD, State.HELD, "hot", "start " + text, 1, List.of())),
-                List.of(new Verdict(2, Verdict.Kind.SLOW, true, "late " + text), new Verdict(3, Verdict.Kind.SILENT, false, "mute")),
+                List.of(
+                        new Verdict(2, Verdict.Kind.SLOW, true, "late " + text),
+                        new Verdict(3, Verdict.Kind.SILENT, false, "mute")),
                 List.of(),
                 List.of(
                         new Decision(9_000, 0, "slow", "2", "late", "demoted"),

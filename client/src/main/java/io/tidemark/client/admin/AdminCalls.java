@@ -1,8 +1,5 @@
 package io.tidemark.client.admin;
 
-import io.tidemark.runtime.Cancellable;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClusterClient;
@@ -12,12 +9,15 @@ import io.tidemark.client.net.Wire;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Takes an admin client's requests to the right broker, and retries them until its timeout. Thread-safe. */
 final class AdminCalls {
@@ -106,7 +106,8 @@ final class AdminCalls {
                 Kind.QUESTION,
                 (broker, answer) -> broker.metadata(
                         noTopics,
-                        told -> cluster.loop().execute(() -> askController(onMetadata(told), request, feature, answer))));
+                        told -> cluster.loop()
+                                .execute(() -> askController(onMetadata(told), request, feature, answer))));
     }
 
     private <T> void askController(
@@ -237,7 +238,9 @@ final class AdminCalls {
         findResponsive(addresses, found -> {
             if (found instanceof Reply.Value<BrokerConnection> broker) {
                 each.call()
-                        .accept(broker.value(), each.kind() == Kind.READ ? watched(each, number, broker.value()) : answer);
+                        .accept(
+                                broker.value(),
+                                each.kind() == Kind.READ ? watched(each, number, broker.value()) : answer);
             } else if (found instanceof Reply.Failure<?> failure) {
                 // Only the search's request may have arrived, so a change can be tried again.
                 boolean isUnsent =

@@ -197,7 +197,8 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         List<Problem> warned = new ArrayList<>(warnings);
         for (BrokerStatus broker : brokers) {
             if (!broker.slow().isEmpty()) {
-                Set<String> excused = SlowBrokerHealth.excused(broker, newestMetadata().orElse(Metadata.NONE));
+                Set<String> excused =
+                        SlowBrokerHealth.excused(broker, newestMetadata().orElse(Metadata.NONE));
                 all.removeIf(problem -> problem.kind() == Kind.UNDER_REPLICATED && excused.contains(problem.subject()));
                 warned.add(SlowBrokerHealth.warning(broker));
             }

@@ -47,13 +47,16 @@ final class LeaderCall<T> {
             return;
         }
         watch.cancel();
-        var unused = isReplaced.get().whenComplete((replaced, failure) -> cluster.loop().execute(() -> {
-            if (failure == null && replaced) {
-                finish(Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "the leader was replaced before it responded"));
-            } else {
-                watch();
-            }
-        }));
+        var unused = isReplaced
+                .get()
+                .whenComplete((replaced, failure) -> cluster.loop().execute(() -> {
+                    if (failure == null && replaced) {
+                        finish(Reply.failed(
+                                ErrorCode.REQUEST_TIMED_OUT, "the leader was replaced before it responded"));
+                    } else {
+                        watch();
+                    }
+                }));
     }
 
     private void finish(Reply<T> reply) {

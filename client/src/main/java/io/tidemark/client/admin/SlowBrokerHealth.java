@@ -37,7 +37,8 @@ final class SlowBrokerHealth {
     private static boolean isExcused(Metadata.Partition partition, Exclusion exclusion) {
         return !partition.isReassigning()
                 && partition.replicas().stream()
-                        .allMatch(id -> id == exclusion.brokerId() || partition.isr().contains(id))
+                        .allMatch(id ->
+                                id == exclusion.brokerId() || partition.isr().contains(id))
                 && exclusion.othersSuffice(partition.isr(), partition.minIsr());
     }
 }

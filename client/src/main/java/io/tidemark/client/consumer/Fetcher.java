@@ -219,7 +219,8 @@ final class Fetcher {
         if (closed) {
             return;
         }
-        long underWayBytes = open.values().stream().mapToLong(each -> each.maxBytes).sum();
+        long underWayBytes =
+                open.values().stream().mapToLong(each -> each.maxBytes).sum();
         Limits limits = sink.limits(byLeader.size(), underWayBytes);
         byLeader.values().removeIf(turn -> turn.bufferedBytes > limits.partitionMaxBytes());
         if (limits.answerMaxBytes() > 0) {

@@ -1,6 +1,5 @@
 package io.tidemark.client.group;
 
-import java.util.Collections;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClusterClient;
@@ -11,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -251,7 +251,9 @@ public final class GroupCalls {
             }
             round.add(brokers.get(0));
             lookup = cluster.askAny(
-                    brokers, (broker, found) -> cluster.at(broker).group(kind.find().apply(name), found), then);
+                    brokers,
+                    (broker, found) -> cluster.at(broker).group(kind.find().apply(name), found),
+                    then);
         }
 
         /** Returns the callback for the step's response, to be called on the loop. */

@@ -1,13 +1,13 @@
 package io.tidemark.client.net;
 
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.tidemark.model.Endpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of one client, by address, in the order in which they were opened. Used on the client's loop alone. */
 final class Connections {

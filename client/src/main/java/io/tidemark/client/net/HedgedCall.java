@@ -58,16 +58,18 @@ final class HedgedCall<T> implements Cancellable {
         if (asked.size() < Math.min(MAX_BROKERS, brokers.size())) {
             timer = cluster.loop().schedule(headStart, () -> onLate(broker, headStart));
         }
-        call.accept(address, reply -> cluster.loop().execute(() -> {
-            boolean isValue = reply instanceof Reply.Value<?>;
-            if (isValue) {
-                responsiveness.responded(broker, sentNs);
-            }
-            if (!isOver && (isValue || isFirst)) {
-                cancel();
-                callback.accept(reply);
-            }
-        }));
+        call.accept(
+                address,
+                reply -> cluster.loop().execute(() -> {
+                    boolean isValue = reply instanceof Reply.Value<?>;
+                    if (isValue) {
+                        responsiveness.responded(broker, sentNs);
+                    }
+                    if (!isOver && (isValue || isFirst)) {
+                        cancel();
+                        callback.accept(reply);
+                    }
+                }));
     }
 
     private void onLate(BrokerConnection broker, Duration headStart) {

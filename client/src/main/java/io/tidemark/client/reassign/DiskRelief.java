@@ -69,7 +69,8 @@ final class DiskRelief {
         if (refused.size() >= MOST_LISTED && receivers.stream().noneMatch(to -> draft.mayShift(entry, from, to))) {
             return;
         }
-        if (choice.replace(entry, disk.broker(), Set.of(disk.broker()), "relieve the disk of broker " + disk.broker())) {
+        if (choice.replace(
+                entry, disk.broker(), Set.of(disk.broker()), "relieve the disk of broker " + disk.broker())) {
             leftBytes -= sizeOf(entry);
         } else {
             refused.add(entry);

@@ -58,7 +58,8 @@ final class Draft {
         List<Integer> target;
         private String reason = "";
 
-        private Entry(ClusterLayout.Partition partition, long sizeBytes, long weight, long footprint, boolean isMovable) {
+        private Entry(
+                ClusterLayout.Partition partition, long sizeBytes, long weight, long footprint, boolean isMovable) {
             this.footprint = footprint;
             this.isMovable = isMovable;
             this.partition = partition;
@@ -130,8 +131,12 @@ final class Draft {
         this.rules = rules;
         this.entries = layout.partitions().values().stream()
                 .filter(partition -> topics.test(partition.name().topic()))
-                .map(partition -> new Entry(partition, partition.sizeBytes(), weight.applyAsLong(partition),
-                        scope.footprint().applyAsLong(partition), scope.movable().test(partition)))
+                .map(partition -> new Entry(
+                        partition,
+                        partition.sizeBytes(),
+                        weight.applyAsLong(partition),
+                        scope.footprint().applyAsLong(partition),
+                        scope.movable().test(partition)))
                 .sorted(SMALLEST_FIRST.reversed())
                 .toList();
         this.ready = layout.brokers().keySet().stream()
@@ -248,7 +253,9 @@ final class Draft {
     void noteIfFull(Load load) {
         for (int i = entries.size() - 1; i >= 0 && load.incoming.replicas() == 0; i--) {
             Entry entry = entries.get(i);
-            if (entry.isMovable && !entry.target.contains(load.broker) && !problems.containsKey(entry.partition.name())) {
+            if (entry.isMovable
+                    && !entry.target.contains(load.broker)
+                    && !problems.containsKey(entry.partition.name())) {
                 refusal(entry, load).ifPresent(why -> refuse(entry, why));
                 return;
             }

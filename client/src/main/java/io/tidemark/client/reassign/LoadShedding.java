@@ -53,9 +53,7 @@ final class LoadShedding {
     private void shed(BiPredicate<Load, Rate> takes) {
         for (Entry busy : List.copyOf(from.replicas.descendingSet())) {
             Rate rate = received.of(busy);
-            if (draft.movesLeft() < 2
-                    || received.isEvenWith(from, Rate.ZERO)
-                    || !matters(rate)) {
+            if (draft.movesLeft() < 2 || received.isEvenWith(from, Rate.ZERO) || !matters(rate)) {
                 return;
             }
             partners.stream()

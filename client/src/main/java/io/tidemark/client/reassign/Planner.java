@@ -122,7 +122,8 @@ public final class Planner {
         });
         Draft draft = draft();
         for (Entry entry : draft.entries()) {
-            choice(draft).resize(entry, factors.getOrDefault(entry.partition.name().topic(), entry.origin.size()));
+            choice(draft)
+                    .resize(entry, factors.getOrDefault(entry.partition.name().topic(), entry.origin.size()));
         }
         return draft.plan();
     }
@@ -153,7 +154,10 @@ public final class Planner {
 
     private Draft draft(Objective objective) {
         return new Draft(
-                layout, rules, topics, objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes,
+                layout,
+                rules,
+                topics,
+                objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes,
                 new Steps.Scope(partition -> true, ClusterLayout.Partition::sizeBytes));
     }
 

@@ -82,7 +82,10 @@ final class ReplicaBalance {
         if (small == null) {
             return false;
         }
-        Optional<Entry> large = from.nearest(small.weight + gap / 2, entry -> narrows((double) gap, (double) entry.weight, (double) small.weight) && draft.mayShift(entry, from, to));
+        Optional<Entry> large = from.nearest(
+                small.weight + gap / 2,
+                entry -> narrows((double) gap, (double) entry.weight, (double) small.weight)
+                        && draft.mayShift(entry, from, to));
         large.ifPresent(entry -> {
             draft.shift(entry, from, to, reason);
             draft.shift(small, to, from, reason);

@@ -56,7 +56,8 @@ record SingleSteps(ClusterLayout layout, PlacementRules rules, Predicate<String>
 
     @Override
     public Plan shedLeaders(Set<Integer> hot, Traffic sent) {
-        Draft draft = draft(partition -> Math.round(sent.partitions().apply(partition).daily()));
+        Draft draft =
+                draft(partition -> Math.round(sent.partitions().apply(partition).daily()));
         TrafficTally tally = new TrafficTally(sent);
         busiestFirst(draft, hot, tally).forEach(new LeaderShedding(draft, tally)::shed);
         return draft.planInOrder(0);
@@ -65,8 +66,9 @@ record SingleSteps(ClusterLayout layout, PlacementRules rules, Predicate<String>
     @Override
     public Plan fill(Set<Integer> receivers, Traffic sent, Traffic received) {
         Draft draft = draft(scope.footprint());
-        List<Load> loads =
-                draft.ready().stream().filter(load -> receivers.contains(load.broker)).toList();
+        List<Load> loads = draft.ready().stream()
+                .filter(load -> receivers.contains(load.broker))
+                .toList();
         new TopicShares(new TrafficShifts(draft, new TrafficTally(sent), new TrafficTally(received))).fill(loads);
         loads.forEach(draft::noteIfFull);
         return draft.planInOrder(0);
@@ -74,7 +76,8 @@ record SingleSteps(ClusterLayout layout, PlacementRules rules, Predicate<String>
 
     @Override
     public Plan shedLoad(Set<Integer> hot, Traffic sent, Traffic received) {
-        Draft draft = draft(partition -> Math.round(received.partitions().apply(partition).daily()));
+        Draft draft = draft(
+                partition -> Math.round(received.partitions().apply(partition).daily()));
         TrafficShifts shifts = new TrafficShifts(draft, new TrafficTally(sent), new TrafficTally(received));
         busiestFirst(draft, hot, shifts.received()).forEach(from -> new LoadShedding(shifts, from).shed());
         return draft.planInOrder(0);
@@ -92,7 +95,8 @@ record SingleSteps(ClusterLayout layout, PlacementRules rules, Predicate<String>
         Draft draft = draft(scope.footprint());
         Deque<Entry> left = draft.entries().stream()
                 .filter(entry -> entry.isMovable && due.test(entry.partition))
-                .sorted(Comparator.comparingInt(entry -> entry.partition.state().isr().size()))
+                .sorted(Comparator.comparingInt(
+                        entry -> entry.partition.state().isr().size()))
                 .collect(Collectors.toCollection(ArrayDeque::new));
         while (!left.isEmpty() && draft.movesLeft() > 0) {
             step.accept(draft, left.remove());

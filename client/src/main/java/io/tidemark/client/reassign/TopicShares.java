@@ -51,8 +51,10 @@ final class TopicShares {
         this.draft = shifts.draft();
         this.shifts = shifts;
         List<Load> ready = draft.ready();
-        this.meanReplicas = ready.stream().mapToInt(load -> load.replicas.size()).average().orElse(0);
-        this.meanLeaders = ready.stream().mapToInt(load -> load.leaders).average().orElse(0);
+        this.meanReplicas =
+                ready.stream().mapToInt(load -> load.replicas.size()).average().orElse(0);
+        this.meanLeaders =
+                ready.stream().mapToInt(load -> load.leaders).average().orElse(0);
         // The order of the names' hashes favours neither large topics nor a family of names.
         Map<String, Topic> topics = new HashMap<>();
         for (Load load : ready) {

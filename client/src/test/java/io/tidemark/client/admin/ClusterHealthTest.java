@@ -1,12 +1,12 @@
 package io.tidemark.client.admin;
 
-import io.tidemark.model.BrokerStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.admin.ClusterHealth.Kind;
 import io.tidemark.client.admin.ClusterHealth.Problem;
 import io.tidemark.client.admin.ClusterHealth.Statement;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
@@ -173,8 +173,8 @@ final class ClusterHealthTest {
     void shouldExcuseOnlyWhatASlowBrokerIsKeptOutOf() {
         assertThat(kinds(withSlowThird(List.of(1, 2), 1))).isEmpty();
         assertThat(withSlowThird(List.of(1, 2), 1).warnings())
-                .containsExactly(
-                        new Problem(Kind.BROKER_SLOW, "3", "broker 3 is slow; 1 of its 2 replicas are kept out of sync"));
+                .containsExactly(new Problem(
+                        Kind.BROKER_SLOW, "3", "broker 3 is slow; 1 of its 2 replicas are kept out of sync"));
         assertThat(kinds(withSlowThird(List.of(1, 2), 0))).as("wanted back").containsExactly(Kind.UNDER_REPLICATED);
         assertThat(kinds(withSlowThird(List.of(1, 3), 1))).containsExactly(Kind.UNDER_REPLICATED);
         assertThat(kinds(withSlowThird(List.of(1), 1))).containsExactly(Kind.UNDER_MIN_ISR);
@@ -183,7 +183,21 @@ final class ClusterHealthTest {
     private static ClusterHealth withSlowThird(List<Integer> isr, int excluded) {
         Statement all = said(view(7, ALL, partition(1, 4, isr)));
         BrokerStatus slow = new BrokerStatus(
-                3, BrokerStatus.State.LIVE, false, new Endpoint("b3", 9092), "", 1, 1, 2, 1, 0, List.of(), "", "is slow", excluded, false);
+                3,
+                BrokerStatus.State.LIVE,
+                false,
+                new Endpoint("b3", 9092),
+                "",
+                1,
+                1,
+                2,
+                1,
+                0,
+                List.of(),
+                "",
+                "is slow",
+                excluded,
+                false);
         return judge(ALL, all, all, all).withSlow(List.of(slow));
     }
 

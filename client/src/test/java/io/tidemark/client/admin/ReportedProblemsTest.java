@@ -28,9 +28,12 @@ final class ReportedProblemsTest {
                 new Finding(Finding.Kind.AUTOPILOT_HELD, "racks", "held"),
                 new Finding(Finding.Kind.BROKER_GONE, "1", "broker 1 is gone"));
 
-        ClusterHealth health = new ClusterHealth(new TreeMap<>(), List.of()).withFindings(new TreeMap<>(Map.of(2, found)));
+        ClusterHealth health =
+                new ClusterHealth(new TreeMap<>(), List.of()).withFindings(new TreeMap<>(Map.of(2, found)));
 
         assertThat(health.isHealthy()).isTrue();
-        assertThat(health.warnings()).map(ClusterHealth.Problem::text).containsExactly("broker 2: stuck", "broker 2: held", "broker 1 is gone");
+        assertThat(health.warnings())
+                .map(ClusterHealth.Problem::text)
+                .containsExactly("broker 2: stuck", "broker 2: held", "broker 1 is gone");
     }
 }

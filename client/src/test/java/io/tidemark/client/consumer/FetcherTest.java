@@ -1,6 +1,5 @@
 package io.tidemark.client.consumer;
 
-import io.tidemark.model.Isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.tidemark.client.producer.FakeCluster;
 import io.tidemark.client.producer.FakeCluster.Fetched;
 import io.tidemark.client.producer.ManualLoop;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;

@@ -1,6 +1,5 @@
 package io.tidemark.client.producer;
 
-import java.util.Objects;
 import com.google.protobuf.Message;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
@@ -16,6 +15,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.runtime.Cancellable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -476,7 +476,9 @@ final class SenderTest {
     void shouldFindTheSuccessorOfASilentLeaderWithoutAskingIt() {
         replaceSilentLeader(CONFIG);
 
-        assertThat(brokers.takeProduced()).extracting(FakeCluster.Produced::broker).containsExactly(1, 2);
+        assertThat(brokers.takeProduced())
+                .extracting(FakeCluster.Produced::broker)
+                .containsExactly(1, 2);
         assertThat(brokers.refreshedAt).containsOnly(2);
     }
 
@@ -484,7 +486,9 @@ final class SenderTest {
     void shouldWaitOutARequestToASilentLeaderWithoutIdempotence() {
         replaceSilentLeader(CONFIG.withAcks(Acks.LEADER));
 
-        assertThat(brokers.takeProduced()).extracting(FakeCluster.Produced::broker).containsExactly(1);
+        assertThat(brokers.takeProduced())
+                .extracting(FakeCluster.Produced::broker)
+                .containsExactly(1);
         assertThat(told).isEmpty();
     }
 

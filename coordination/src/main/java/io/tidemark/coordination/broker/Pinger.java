@@ -1,8 +1,8 @@
 package io.tidemark.coordination.broker;
 
-import java.util.Set;
 import io.tidemark.model.BrokerRegistration;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Sends a small real request to one of a broker's advertised addresses. Never blocks, never throws. */

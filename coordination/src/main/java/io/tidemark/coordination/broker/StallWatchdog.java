@@ -1,6 +1,5 @@
 package io.tidemark.coordination.broker;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.tidemark.runtime.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;

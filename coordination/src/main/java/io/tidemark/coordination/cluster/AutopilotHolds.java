@@ -22,7 +22,11 @@ final class AutopilotHolds {
         draft.reassignments.now().values().stream()
                 .filter(each -> !each.state().hasEnded() && !each.isAutopilots())
                 .findFirst()
-                .ifPresent(open -> holds.add(new Hold("reassignment", false, "reassignment " + open.id() + " is open", "wait for it: tidemark reassign status " + open.id())));
+                .ifPresent(open -> holds.add(new Hold(
+                        "reassignment",
+                        false,
+                        "reassignment " + open.id() + " is open",
+                        "wait for it: tidemark reassign status " + open.id())));
     }
 
     /** Those that hold everything come first. */
@@ -70,7 +74,12 @@ final class AutopilotHolds {
         add("broker-down", holders, id -> !view.isLive(id), "down", "start what is down, or wait for the rebuild");
         add("broker-drained", holders, view::isDrained, "drained", "tidemark broker undrain, when the work is done");
         add("broker-impaired", holders, id -> view.impairment(id).isPresent(), "impaired", "tidemark cluster health");
-        add("out-of-sync", holders, id -> view.isLive(id) && counts.outOfSync().getOrDefault(id, 0) > 0, "out of sync", "wait for the replicas to catch up");
+        add(
+                "out-of-sync",
+                holders,
+                id -> view.isLive(id) && counts.outOfSync().getOrDefault(id, 0) > 0,
+                "out of sync",
+                "wait for the replicas to catch up");
         add("broker-started", started, id -> true, "newly started", "wait for autopilot.settle.ms");
     }
 

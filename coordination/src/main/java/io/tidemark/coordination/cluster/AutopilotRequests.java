@@ -29,16 +29,28 @@ final class AutopilotRequests {
         AutopilotTimes times = draft.times();
         List<AutopilotView.Run> runs = draft.reassignments.now().values().stream()
                 .sorted(Comparator.comparingLong(Reassignment::acceptedAtMs))
-                .map(each -> new AutopilotView.Run(ReassignmentReport.status(draft, each), each.note().knownDuty(), each.note().reason(), each.note().endedAtMs(), each.note().throttleFixed()))
+                .map(each -> new AutopilotView.Run(
+                        ReassignmentReport.status(draft, each),
+                        each.note().knownDuty(),
+                        each.note().reason(),
+                        each.note().endedAtMs(),
+                        each.note().throttleFixed()))
                 .toList();
-        return new Answer.Autopilot(new AutopilotView(draft.controllerEpoch(), times.settings(), new AutopilotHolds(draft).all(), times.down(), times.gone(), runs));
+        return new Answer.Autopilot(new AutopilotView(
+                draft.controllerEpoch(),
+                times.settings(),
+                new AutopilotHolds(draft).all(),
+                times.down(),
+                times.gone(),
+                runs));
     }
 
     static Answer answer(ClusterDraft draft, ClusterEvent.AutopilotOrdered request) {
         AutopilotOrder order = request.order();
         Reassignment known = draft.reassignments.now().get(order.id());
         if (request.controllerEpoch() != draft.controllerEpoch()) {
-            return refused("the controller's epoch is " + draft.controllerEpoch() + ", not " + request.controllerEpoch());
+            return refused(
+                    "the controller's epoch is " + draft.controllerEpoch() + ", not " + request.controllerEpoch());
         }
         if (order instanceof AutopilotOrder.Start start) {
             return known == null ? start(draft, start) : refused("reassignment " + order.id() + " exists");
@@ -49,7 +61,8 @@ final class AutopilotRequests {
         if (order instanceof AutopilotOrder.Cancel cancel) {
             Set<TopicPartition> named = new TreeSet<>(cancel.partitions());
             ReassignmentRequests.store(draft, known.cancelling(move -> named.contains(move.partition())));
-        } else if (order instanceof AutopilotOrder.Throttle throttle && !known.note().throttleFixed()) {
+        } else if (order instanceof AutopilotOrder.Throttle throttle
+                && !known.note().throttleFixed()) {
             if (throttle.bytesPerSecond() < 0) {
                 return refused("the throttle is negative");
             }
@@ -71,7 +84,8 @@ final class AutopilotRequests {
 
     /** To be stored when an operator cancels moves. If they are the autopilot's it holds still, or it would plan them again at once. */
     static Reassignment overruled(ClusterDraft draft, Reassignment cancelled) {
-        if (!cancelled.isAutopilots() || cancelled.equals(draft.reassignments.now().get(cancelled.id()))) {
+        if (!cancelled.isAutopilots()
+                || cancelled.equals(draft.reassignments.now().get(cancelled.id()))) {
             return cancelled;
         }
         draft.timesAre(draft.times().overruled());
@@ -88,12 +102,15 @@ final class AutopilotRequests {
             return refused(objection.get());
         }
         // One partition whose in-sync set keeps changing must not starve a repair. Tuning's moves only help together.
-        ReassignmentSpec spec = start.duty().isRepair() ? ReassignmentAdmission.withoutStaleMoves(draft, start.spec()) : start.spec();
+        ReassignmentSpec spec =
+                start.duty().isRepair() ? ReassignmentAdmission.withoutStaleMoves(draft, start.spec()) : start.spec();
         Optional<Answer.Refused> refusal = ReassignmentAdmission.refusalOfAutopilot(draft, spec);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        ReassignmentRequests.store(draft, Reassignment.accepted(spec, start.nowMs()).withNote(ReassignmentNote.of(start.duty(), start.reason())));
+        ReassignmentRequests.store(
+                draft,
+                Reassignment.accepted(spec, start.nowMs()).withNote(ReassignmentNote.of(start.duty(), start.reason())));
         if (start.duty() == Duty.REBUILD) {
             draft.timesAre(draft.times().rebuilding(spec.moves()));
         }
@@ -102,17 +119,19 @@ final class AutopilotRequests {
 
     private static Optional<String> objection(ClusterDraft draft, AutopilotOrder.Start start) {
         if (!isAllowed(draft, start.duty())) {
-            return Optional.of("autopilot.mode is " + draft.times().settings().mode().name().toLowerCase(Locale.ROOT));
+            return Optional.of("autopilot.mode is "
+                    + draft.times().settings().mode().name().toLowerCase(Locale.ROOT));
         }
         Set<Integer> gone = draft.times().gone();
-        return new AutopilotHolds(draft).of(start.duty()).stream()
-                .map(Hold::reason)
-                .findFirst()
-                .or(() -> start.spec().moves().stream()
-                        .flatMap(move -> move.removing().stream())
-                        .filter(broker -> start.duty() == Duty.REBUILD && !gone.contains(broker))
+        return new AutopilotHolds(draft)
+                .of(start.duty()).stream()
+                        .map(Hold::reason)
                         .findFirst()
-                        .map(broker -> "broker " + broker + " is not gone"));
+                        .or(() -> start.spec().moves().stream()
+                                .flatMap(move -> move.removing().stream())
+                                .filter(broker -> start.duty() == Duty.REBUILD && !gone.contains(broker))
+                                .findFirst()
+                                .map(broker -> "broker " + broker + " is not gone"));
     }
 
     private static Answer refused(String message) {

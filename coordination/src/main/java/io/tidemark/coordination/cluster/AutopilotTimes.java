@@ -28,7 +28,8 @@ record AutopilotTimes(
         SortedMap<Integer, BrokerTime> brokers,
         SortedMap<Disturbance, String> lasting,
         SortedMap<Disturbance, Long> endedMs) {
-    static final AutopilotTimes NONE = new AutopilotTimes(0, BrokerPolicy.NONE, AutopilotSettings.DEFAULTS, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    static final AutopilotTimes NONE = new AutopilotTimes(
+            0, BrokerPolicy.NONE, AutopilotSettings.DEFAULTS, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
     AutopilotTimes at(long monotonicMs) {
         return new AutopilotTimes(monotonicMs, policy, settings, brokers, lasting, endedMs);
@@ -59,7 +60,9 @@ record AutopilotTimes(
         BrokerView view = decided.view();
         SortedMap<Integer, BrokerTime> times = new TreeMap<>();
         for (int id : view.known()) {
-            long nonce = Objects.requireNonNull(decided.incarnations.now().get(id)).registration().processNonce();
+            long nonce = Objects.requireNonNull(decided.incarnations.now().get(id))
+                    .registration()
+                    .processNonce();
             BrokerTime time = brokers.getOrDefault(id, BrokerTime.first(nonce, nowMs));
             if (view.isDrained(id)) {
                 time = time.drained(nonce, nowMs);
@@ -84,7 +87,8 @@ record AutopilotTimes(
     /** A rebuild with these moves has started. */
     AutopilotTimes rebuilding(List<PartitionMove> moves) {
         SortedMap<Integer, BrokerTime> times = new TreeMap<>(brokers);
-        moves.forEach(move -> move.removing().forEach(id -> times.computeIfPresent(id, (same, time) -> time.beingRebuilt())));
+        moves.forEach(move ->
+                move.removing().forEach(id -> times.computeIfPresent(id, (same, time) -> time.beingRebuilt())));
         return new AutopilotTimes(nowMs, policy, settings, times, lasting, endedMs);
     }
 

@@ -20,9 +20,15 @@ final class BestReplicas {
 
     /** As many replicas as the target has. Empty while that would drop a copy that acknowledged records may depend on. */
     static Optional<List<Integer>> of(BrokerView view, PartitionState state, PartitionMove move) {
-        List<Integer> inSync = state.isr().stream().filter(view::isElectable).map(Member::brokerId).toList();
-        List<Integer> countedOn = Stream.concat(state.isr().stream(), state.eligible().stream()).map(Member::brokerId).toList();
-        // The sort is stable, so the target wins ties. A partial copy comes last: once it is kept, nothing throttles it.
+        List<Integer> inSync = state.isr().stream()
+                .filter(view::isElectable)
+                .map(Member::brokerId)
+                .toList();
+        List<Integer> countedOn = Stream.concat(state.isr().stream(), state.eligible().stream())
+                .map(Member::brokerId)
+                .toList();
+        // The sort is stable, so the target wins ties. A partial copy comes last: once it is kept, nothing throttles
+        // it.
         List<Integer> best = Stream.concat(move.to().stream(), move.removing().stream())
                 .sorted(Comparator.comparing((Integer id) -> !inSync.contains(id))
                         .thenComparing(id -> !countedOn.contains(id))
@@ -33,7 +39,8 @@ final class BestReplicas {
         if (Collections.disjoint(inSync, move.adding()) || !(best.containsAll(countedOn) || inSync.containsAll(best))) {
             return Optional.empty();
         }
-        Iterator<Integer> standIns = move.removing().stream().filter(best::contains).iterator();
+        Iterator<Integer> standIns =
+                move.removing().stream().filter(best::contains).iterator();
         List<Integer> replicas = new ArrayList<>(move.to());
         replicas.replaceAll(id -> best.contains(id) ? id : standIns.next());
         return Optional.of(List.copyOf(replicas));
@@ -42,6 +49,8 @@ final class BestReplicas {
     /** A plan puts a new replica at the position of the one that it replaces, and often in its rack. */
     private static boolean hasSuccessor(PartitionMove move, int broker, List<Integer> inSync) {
         int position = move.from().indexOf(broker);
-        return !move.to().contains(broker) && position < move.to().size() && inSync.contains(move.to().get(position));
+        return !move.to().contains(broker)
+                && position < move.to().size()
+                && inSync.contains(move.to().get(position));
     }
 }

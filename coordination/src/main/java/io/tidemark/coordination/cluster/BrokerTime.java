@@ -27,7 +27,9 @@ record BrokerTime(boolean down, long sinceMs, long earlierMs, long processNonce,
 
     BrokerTime up(long nonce, long nowMs) {
         boolean same = nonce == processNonce;
-        return same && !down ? this : new BrokerTime(false, nowMs, downMs(nowMs), nonce, same ? startedMs : nowMs, false);
+        return same && !down
+                ? this
+                : new BrokerTime(false, nowMs, downMs(nowMs), nonce, same ? startedMs : nowMs, false);
     }
 
     /** A drain stops the count and clears the sum, whether the broker runs or not. */

@@ -212,10 +212,14 @@ public final class ClusterMachine {
 
         handle(ClusterEvent.ElectionRequested.class, RequestedElections::onRequest);
         handle(ClusterEvent.LeaderTransferRequested.class, PreferredLeaders::onTransfer);
-        handle(ClusterEvent.ReassignmentRequested.class, (draft, request) -> ReassignmentRequests.onRequested(draft, request, new Takeover(draft, replicas)));
+        handle(
+                ClusterEvent.ReassignmentRequested.class,
+                (draft, request) -> ReassignmentRequests.onRequested(draft, request, new Takeover(draft, replicas)));
         handle(ClusterEvent.ReassignmentAltered.class, ReassignmentRequests::onAltered);
         handle(ClusterEvent.ReassignmentsAsked.class, ReassignmentRequests::onAsked);
-        handle(ClusterEvent.MovesRequested.class, (draft, request) -> MoveRequests.onRequested(draft, request, new Takeover(draft, replicas)));
+        handle(
+                ClusterEvent.MovesRequested.class,
+                (draft, request) -> MoveRequests.onRequested(draft, request, new Takeover(draft, replicas)));
     }
 
     /** Adds the row of a request whose handler puts the response into the draft itself. */

@@ -80,7 +80,8 @@ public final class ClusterState {
     }
 
     /** @param nextRound number of the next recovery round */
-    record Progress(Phase phase, long nextRound, SortedMap<TopicPartition, RecoveryRound> recoveries, AutopilotTimes times) {
+    record Progress(
+            Phase phase, long nextRound, SortedMap<TopicPartition, RecoveryRound> recoveries, AutopilotTimes times) {
         Progress {
             recoveries = frozen(recoveries);
         }
@@ -365,7 +366,8 @@ public final class ClusterState {
     }
 
     ClusterState withTimes(AutopilotTimes times) {
-        return new ClusterState(controllerEpoch, brokers, catalog, new Progress(phase(), nextRound(), recoveries(), times), format);
+        return new ClusterState(
+                controllerEpoch, brokers, catalog, new Progress(phase(), nextRound(), recoveries(), times), format);
     }
 
     long nextRound() {

@@ -34,7 +34,9 @@ public final class ClusterUsage {
         for (Reassignment each : draft.reassignments.now().values()) {
             if (!each.state().hasEnded()) {
                 add(ClusterLimit.REASSIGNMENTS, each.isAutopilots() ? 0 : 1);
-                add(ClusterLimit.REASSIGNMENT_MOVES, each.isAutopilots() ? 0 : each.marks().size());
+                add(
+                        ClusterLimit.REASSIGNMENT_MOVES,
+                        each.isAutopilots() ? 0 : each.marks().size());
                 each.openMoves().forEach(move -> countPromised(move, draft.partition(move.partition())));
             }
         }

@@ -18,7 +18,10 @@ import java.util.TreeSet;
 enum Disturbance {
     RESTORE("restore", "the restore of ZooKeeper has just ended", "start all brokers"),
     VERSIONS("versions", "an upgrade has just ended", "finish the upgrade, or roll it back"),
-    MASS_OUTAGE("mass-outage", "a mass outage has just ended", "start the brokers; if they are lost for good: tidemark reassign plan decommission"),
+    MASS_OUTAGE(
+            "mass-outage",
+            "a mass outage has just ended",
+            "start the brokers; if they are lost for good: tidemark reassign plan decommission"),
     NEW_CONTROLLER("new-controller", "the controller is new", ""),
     DRAIN("drain", "a broker was just drained or undrained", ""),
     CANCELLED("cancelled", "an operator has cancelled the autopilot's moves", "");
@@ -72,14 +75,17 @@ enum Disturbance {
         List<String> liveRacks = racks(draft, live);
         List<String> downRacks = racks(draft, down);
         return downRacks.stream()
-                .filter(rack -> !rack.isEmpty() && !liveRacks.contains(rack) && Collections.frequency(downRacks, rack) > 1)
+                .filter(rack ->
+                        !rack.isEmpty() && !liveRacks.contains(rack) && Collections.frequency(downRacks, rack) > 1)
                 .findFirst()
                 .map(rack -> "all brokers of rack " + rack + " are down");
     }
 
     private static List<String> racks(ClusterDraft draft, List<Integer> brokers) {
         return brokers.stream()
-                .map(id -> Objects.requireNonNull(draft.incarnations.now().get(id)).registration().rack())
+                .map(id -> Objects.requireNonNull(draft.incarnations.now().get(id))
+                        .registration()
+                        .rack())
                 .toList();
     }
 

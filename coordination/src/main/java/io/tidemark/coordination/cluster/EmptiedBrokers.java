@@ -25,7 +25,9 @@ final class EmptiedBrokers {
                 }
             });
         }
-        emptied.removeIf(id -> counts.hasReplicas(id) || draft.registrations.now().containsKey(id) || draft.policy().removed().contains(id));
+        emptied.removeIf(id -> counts.hasReplicas(id)
+                || draft.registrations.now().containsKey(id)
+                || draft.policy().removed().contains(id));
         store(draft, emptied);
     }
 

@@ -167,7 +167,8 @@ final class MoveRequests {
         Optional<Answer.Refused> refusal = ReassignmentAdmission.refusal(draft, spec, takeover);
         if (refusal.isEmpty()) {
             takeover.take(moves);
-            ReassignmentSpec rebased = spec.withMoves(moves.stream().map(takeover::rebased).toList());
+            ReassignmentSpec rebased =
+                    spec.withMoves(moves.stream().map(takeover::rebased).toList());
             ReassignmentRequests.store(draft, Reassignment.accepted(rebased, request.nowMs()));
         }
         return refusal.flatMap(limit -> refused(ErrorCode.POLICY_VIOLATION, limit.message()));

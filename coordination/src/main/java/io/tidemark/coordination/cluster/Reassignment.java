@@ -47,7 +47,15 @@ public record Reassignment(
     }
 
     /** An operator's, without the time of its end. */
-    public Reassignment(ReassignmentSpec spec, long acceptedAtMs, long blockedSinceMs, State state, List<Mark> marks, long endNumber, int chunks, int version) {
+    public Reassignment(
+            ReassignmentSpec spec,
+            long acceptedAtMs,
+            long blockedSinceMs,
+            State state,
+            List<Mark> marks,
+            long endNumber,
+            int chunks,
+            int version) {
         this(spec, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version, ReassignmentNote.NONE);
     }
 

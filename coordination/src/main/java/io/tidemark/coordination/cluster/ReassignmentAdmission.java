@@ -32,10 +32,12 @@ final class ReassignmentAdmission {
         SortedMap<TopicPartition, String> taken = taken(draft);
         taken.keySet().removeIf(takeover::frees);
         return ofWhole(draft, spec, each -> !each.isAutopilots())
-                .or(() -> first(spec, move -> conflict(draft, taken, move)
-                        .or(() -> takeover.isFromOrigin(move) ? Optional.empty() : changed(draft, move))
-                        .or(() -> takeover.miscounted(move))
-                        .or(() -> badTarget(draft.view(), takeover.rebased(move)))))
+                .or(() -> first(
+                        spec,
+                        move -> conflict(draft, taken, move)
+                                .or(() -> takeover.isFromOrigin(move) ? Optional.empty() : changed(draft, move))
+                                .or(() -> takeover.miscounted(move))
+                                .or(() -> badTarget(draft.view(), takeover.rebased(move)))))
                 .or(() -> noRoom(draft, spec, takeover::needRoom));
     }
 
@@ -49,20 +51,27 @@ final class ReassignmentAdmission {
     /** Unchanged if no move would be left, so that the refusal says why. */
     static ReassignmentSpec withoutStaleMoves(ClusterDraft draft, ReassignmentSpec spec) {
         SortedMap<TopicPartition, String> taken = taken(draft);
-        List<PartitionMove> fresh = spec.moves().stream().filter(move -> stale(draft, taken, move).isEmpty()).toList();
+        List<PartitionMove> fresh = spec.moves().stream()
+                .filter(move -> stale(draft, taken, move).isEmpty())
+                .toList();
         return fresh.isEmpty() ? spec : spec.withMoves(fresh);
     }
 
-    private static Optional<Answer.Refused> stale(ClusterDraft draft, SortedMap<TopicPartition, String> taken, PartitionMove move) {
+    private static Optional<Answer.Refused> stale(
+            ClusterDraft draft, SortedMap<TopicPartition, String> taken, PartitionMove move) {
         return conflict(draft, taken, move).or(() -> changed(draft, move)).or(() -> badTarget(draft.view(), move));
     }
 
-    private static Optional<Answer.Refused> first(ReassignmentSpec spec, Function<PartitionMove, Optional<Answer.Refused>> objection) {
-        return spec.moves().stream().flatMap(move -> objection.apply(move).stream()).findFirst();
+    private static Optional<Answer.Refused> first(
+            ReassignmentSpec spec, Function<PartitionMove, Optional<Answer.Refused>> objection) {
+        return spec.moves().stream()
+                .flatMap(move -> objection.apply(move).stream())
+                .findFirst();
     }
 
     private static Stream<Reassignment> underWay(ClusterDraft draft) {
-        return draft.reassignments.now().values().stream().filter(each -> !each.state().hasEnded());
+        return draft.reassignments.now().values().stream()
+                .filter(each -> !each.state().hasEnded());
     }
 
     private static SortedMap<TopicPartition, String> taken(ClusterDraft draft) {
@@ -71,7 +80,8 @@ final class ReassignmentAdmission {
         return taken;
     }
 
-    private static Optional<Answer.Refused> ofWhole(ClusterDraft draft, ReassignmentSpec spec, Predicate<Reassignment> sharesLimits) {
+    private static Optional<Answer.Refused> ofWhole(
+            ClusterDraft draft, ReassignmentSpec spec, Predicate<Reassignment> sharesLimits) {
         return malformed(spec)
                 .flatMap(problem -> refused(ErrorCode.INVALID_REQUEST, problem))
                 .or(() -> crowded(underWay(draft).filter(sharesLimits).toList(), spec));
@@ -109,13 +119,13 @@ final class ReassignmentAdmission {
     }
 
     /** What leaves a broker is not subtracted: any move may be blocked or cancelled while the others go on. */
-    private static Optional<Answer.Refused> noRoom(ClusterDraft draft, ReassignmentSpec spec, Function<PartitionMove, List<Integer>> receivers) {
+    private static Optional<Answer.Refused> noRoom(
+            ClusterDraft draft, ReassignmentSpec spec, Function<PartitionMove, List<Integer>> receivers) {
         CapacityCheck capacity = new CapacityCheck(draft);
         long growth = spec.moves().stream()
                 .mapToLong(move -> move.to().size() - move.from().size())
                 .sum();
-        return capacity.ofBrokers(
-                        spec.moves().stream().map(receivers).toList())
+        return capacity.ofBrokers(spec.moves().stream().map(receivers).toList())
                 .or(() -> capacity.of(ClusterLimit.REPLICAS, growth));
     }
 

@@ -63,7 +63,8 @@ final class ReassignmentProgress {
                 continue;
             }
             Reassignment timed = each.at(nowMs);
-            Reassignment stepped = each.note().knownDuty()
+            Reassignment stepped = each.note()
+                    .knownDuty()
                     .map(duty -> stepAutopilots(draft, timed, duty, nowMs))
                     .orElseGet(() -> stepAll(draft, timed, timed.rate(), nowMs));
             record(draft, each, stepped, nowMs);

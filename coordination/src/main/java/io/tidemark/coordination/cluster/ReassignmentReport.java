@@ -105,7 +105,13 @@ public final class ReassignmentReport {
             }
             case AWAIT_DELETION -> new Move(move, Step.DELETING_OLD, "");
             case END_DONE -> new Move(move, Step.DONE, "");
-            case END_CANCELLED -> new Move(move, Step.CANCELLED, of.isAutopilots() && of.note().overruledAtMs() == 0 ? "withdrawn by the autopilot" : "cancelled by an operator");
+            case END_CANCELLED ->
+                new Move(
+                        move,
+                        Step.CANCELLED,
+                        of.isAutopilots() && of.note().overruledAtMs() == 0
+                                ? "withdrawn by the autopilot"
+                                : "cancelled by an operator");
             case ABANDON -> new Move(move, Step.CANCELLED, "its topic was deleted");
         };
     }

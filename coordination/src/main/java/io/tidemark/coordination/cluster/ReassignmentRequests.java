@@ -30,7 +30,8 @@ final class ReassignmentRequests {
         Reassignment known = draft.reassignments.now().get(spec.id());
         if (known == null) {
             ReassignmentAdmission.refusal(draft, spec, takeover)
-                    .ifPresentOrElse(refused -> draft.reply(request.token(), refused), () -> accept(draft, request, takeover));
+                    .ifPresentOrElse(
+                            refused -> draft.reply(request.token(), refused), () -> accept(draft, request, takeover));
         } else if (!known.isAutopilots() && withoutOrigins(known.spec()).equals(withoutOrigins(spec))) {
             reply(draft, request.token(), List.of(known));
         } else {
@@ -42,7 +43,8 @@ final class ReassignmentRequests {
     }
 
     private static void accept(ClusterDraft draft, ClusterEvent.ReassignmentRequested request, Takeover takeover) {
-        List<PartitionMove> moves = request.spec().moves().stream().map(takeover::rebased).toList();
+        List<PartitionMove> moves =
+                request.spec().moves().stream().map(takeover::rebased).toList();
         Reassignment accepted = Reassignment.accepted(request.spec().withMoves(moves), request.nowMs());
         if (request.effect() == Effect.APPLIED) {
             takeover.take(moves);
@@ -54,7 +56,8 @@ final class ReassignmentRequests {
     /** What a repeated request has in common with the stored one, whose origins a {@link Takeover} may have changed. */
     private static List<PartitionMove> withoutOrigins(ReassignmentSpec spec) {
         return spec.moves().stream()
-                .map(move -> new PartitionMove(move.topicId(), move.partition(), move.partitionEpoch(), List.of(), move.to()))
+                .map(move -> new PartitionMove(
+                        move.topicId(), move.partition(), move.partitionEpoch(), List.of(), move.to()))
                 .toList();
     }
 
@@ -80,7 +83,12 @@ final class ReassignmentRequests {
     static void onAsked(ClusterDraft draft, ClusterEvent.ReassignmentsAsked request) {
         Reassignment known = draft.reassignments.now().get(request.id());
         if (request.id().isEmpty()) {
-            reply(draft, request.token(), draft.reassignments.now().values().stream().filter(each -> request.withAutopilot() || !each.isAutopilots()).toList());
+            reply(
+                    draft,
+                    request.token(),
+                    draft.reassignments.now().values().stream()
+                            .filter(each -> request.withAutopilot() || !each.isAutopilots())
+                            .toList());
         } else if (known != null) {
             reply(draft, request.token(), List.of(known));
         } else {
@@ -101,7 +109,9 @@ final class ReassignmentRequests {
             return known.isAutopilots() ? next.withNote(known.note().withFixedThrottle()) : next;
         }
         if (action instanceof ReassignmentAction.Cancel) {
-            return known.state().hasEnded() ? known : known.with(State.CANCELLING, known.marks()).cancelling(move -> true);
+            return known.state().hasEnded()
+                    ? known
+                    : known.with(State.CANCELLING, known.marks()).cancelling(move -> true);
         }
         if (action instanceof ReassignmentAction.Resume) {
             return known.state() == State.WAITING ? known : known.with(State.RUNNING, known.marks());
@@ -133,7 +143,8 @@ final class ReassignmentRequests {
 
     private static void adopt(ClusterDraft draft, ClusterEvent.ReassignmentAltered request, Reassignment next) {
         if (request.effect() == Effect.APPLIED) {
-            boolean cancels = request.action() instanceof ReassignmentAction.Cancel || request.action() instanceof ReassignmentAction.CancelMove;
+            boolean cancels = request.action() instanceof ReassignmentAction.Cancel
+                    || request.action() instanceof ReassignmentAction.CancelMove;
             store(draft, cancels ? AutopilotRequests.overruled(draft, next) : next);
         }
         reply(draft, request.token(), List.of(next));

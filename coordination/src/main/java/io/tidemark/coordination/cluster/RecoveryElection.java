@@ -208,7 +208,9 @@ final class RecoveryElection {
 
     private static SortedMap<Integer, Long> asked(PartitionState partition, BrokerView view) {
         if (RestoreFence.isFenced(partition)) {
-            return EmptiedBrokers.others(view).stream().allMatch(view::isLive) ? live(partition, view) : new TreeMap<>();
+            return EmptiedBrokers.others(view).stream().allMatch(view::isLive)
+                    ? live(partition, view)
+                    : new TreeMap<>();
         }
         SortedMap<Integer, Long> asked = new TreeMap<>();
         List<Member> members = new ArrayList<>(partition.isr());

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param outOfSync replicas by broker id, without those that a move is adding
  * @param fenced partitions that wait for a {@link RestoreElection}
  */
-record ReplicaCounts(PersistentSortedMap<Integer, Integer> assigned, PersistentSortedMap<Integer, Integer> outOfSync, int fenced) {
+record ReplicaCounts(
+        PersistentSortedMap<Integer, Integer> assigned, PersistentSortedMap<Integer, Integer> outOfSync, int fenced) {
     static final ReplicaCounts NONE = new ReplicaCounts(PersistentSortedMap.empty(), PersistentSortedMap.empty(), 0);
 
     boolean hasReplicas(int brokerId) {
@@ -27,10 +28,12 @@ record ReplicaCounts(PersistentSortedMap<Integer, Integer> assigned, PersistentS
             change.count(old, -1);
             change.count(now, 1);
         });
-        return new ReplicaCounts(sum(assigned, change.assigned), sum(outOfSync, change.outOfSync), fenced + change.fenced);
+        return new ReplicaCounts(
+                sum(assigned, change.assigned), sum(outOfSync, change.outOfSync), fenced + change.fenced);
     }
 
-    private static PersistentSortedMap<Integer, Integer> sum(PersistentSortedMap<Integer, Integer> totals, SortedMap<Integer, Integer> changes) {
+    private static PersistentSortedMap<Integer, Integer> sum(
+            PersistentSortedMap<Integer, Integer> totals, SortedMap<Integer, Integer> changes) {
         changes.values().removeIf(change -> change == 0);
         changes.replaceAll((broker, change) -> totals.getOrDefault(broker, 0) + change);
         return totals.withAll(changes);

@@ -109,7 +109,8 @@ public final class RestoreFence {
         draft.notice(
                 Notice.Kind.ZOOKEEPER_RESTORED,
                 "ZooKeeper was restored from a backup: no partition has a leader until brokers "
-                        + EmptiedBrokers.others(draft.view()) + " have reported their logs. Retention and compaction wait for: "
+                        + EmptiedBrokers.others(draft.view())
+                        + " have reported their logs. Retention and compaction wait for: "
                         + CleanupPause.END_COMMAND);
     }
 

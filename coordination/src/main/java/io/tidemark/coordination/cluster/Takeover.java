@@ -53,7 +53,9 @@ final class Takeover {
     /** Whether the caller planned from the origin of a move that is under way, whose writes have raised the partition epoch. */
     boolean isFromOrigin(PartitionMove wanted) {
         Yielding other = yielding.get(wanted.partition());
-        return other != null && other.changesReplicas() && wanted.from().equals(other.move().from());
+        return other != null
+                && other.changesReplicas()
+                && wanted.from().equals(other.move().from());
     }
 
     /** An older command takes a replica that is being added for a lasting one, and so plans a target that is too long. */
@@ -74,13 +76,20 @@ final class Takeover {
         Yielding other = yielding.get(wanted.partition());
         return other == null || !other.changesReplicas()
                 ? wanted
-                : new PartitionMove(wanted.topicId(), wanted.partition(), wanted.partitionEpoch(), other.end().replicas(), wanted.to());
+                : new PartitionMove(
+                        wanted.topicId(),
+                        wanted.partition(),
+                        wanted.partitionEpoch(),
+                        other.end().replicas(),
+                        wanted.to());
     }
 
     /** The brokers that need room for the move, which is reserved already where the autopilot was adding the partition. */
     List<Integer> needRoom(PartitionMove wanted) {
         Yielding other = yielding.get(wanted.partition());
-        return wanted.adding().stream().filter(id -> other == null || !other.move().adding().contains(id)).toList();
+        return wanted.adding().stream()
+                .filter(id -> other == null || !other.move().adding().contains(id))
+                .toList();
     }
 
     /** Ends the autopilot's moves of these partitions. Call before the caller's are stored. */
@@ -111,7 +120,8 @@ final class Takeover {
         if (other.end().action() == MoveSteps.Action.ABANDON) {
             return Mark.TOPIC_DELETED;
         }
-        PartitionState state = Objects.requireNonNull(draft.partition(other.move().partition()));
+        PartitionState state =
+                Objects.requireNonNull(draft.partition(other.move().partition()));
         List<Integer> last = state.replicas();
         if (other.changesReplicas()) {
             last = other.end().replicas();

@@ -13,8 +13,8 @@ import java.util.SortedMap;
  * partitions that it concerns, not to the cluster.
  */
 final class TopicTable {
-    private static final TopicTable EMPTY = new TopicTable(
-            PersistentSortedMap.empty(), PersistentSortedMap.empty(), ReplicaCounts.NONE, 0, 0, 0, 0);
+    private static final TopicTable EMPTY =
+            new TopicTable(PersistentSortedMap.empty(), PersistentSortedMap.empty(), ReplicaCounts.NONE, 0, 0, 0, 0);
 
     private final PersistentSortedMap<String, Topic> byName;
 

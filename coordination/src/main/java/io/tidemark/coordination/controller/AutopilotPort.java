@@ -18,16 +18,22 @@ record AutopilotPort(ControllerLoop controller, ControllerPorts ports) implement
     public void view(Consumer<Optional<AutopilotView>> result) {
         controller.request(
                 ClusterEvent.AutopilotAsked::new,
-                answer -> result.accept(answer instanceof Answer.Autopilot told ? Optional.of(told.view()) : Optional.empty()));
+                answer -> result.accept(
+                        answer instanceof Answer.Autopilot told ? Optional.of(told.view()) : Optional.empty()));
     }
 
     @Override
-    public void start(int controllerEpoch, Duty duty, String reason, ReassignmentSpec spec, Consumer<Optional<String>> refusal) {
-        order(controllerEpoch, new AutopilotOrder.Start(duty, reason, spec, ports.clock().wallMs()), refusal);
+    public void start(
+            int controllerEpoch, Duty duty, String reason, ReassignmentSpec spec, Consumer<Optional<String>> refusal) {
+        order(
+                controllerEpoch,
+                new AutopilotOrder.Start(duty, reason, spec, ports.clock().wallMs()),
+                refusal);
     }
 
     @Override
-    public void cancel(int controllerEpoch, String id, List<TopicPartition> partitions, Consumer<Optional<String>> refusal) {
+    public void cancel(
+            int controllerEpoch, String id, List<TopicPartition> partitions, Consumer<Optional<String>> refusal) {
         order(controllerEpoch, new AutopilotOrder.Cancel(id, partitions), refusal);
     }
 
@@ -39,6 +45,7 @@ record AutopilotPort(ControllerLoop controller, ControllerPorts ports) implement
     private void order(int controllerEpoch, AutopilotOrder order, Consumer<Optional<String>> refusal) {
         controller.request(
                 token -> new ClusterEvent.AutopilotOrdered(token, controllerEpoch, order),
-                answer -> refusal.accept(answer instanceof Answer.Refused no ? Optional.of(no.message()) : Optional.empty()));
+                answer -> refusal.accept(
+                        answer instanceof Answer.Refused no ? Optional.of(no.message()) : Optional.empty()));
     }
 }

@@ -1,8 +1,5 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.model.internal.FollowerTimings;
-import io.tidemark.model.SafetyRules;
-import io.tidemark.coordination.internal.BrokerVerdicts;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterMachine;
@@ -12,13 +9,16 @@ import io.tidemark.coordination.cluster.Decision;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.internal.AutopilotControl;
+import io.tidemark.coordination.internal.BrokerVerdicts;
 import io.tidemark.coordination.internal.StoreAccess;
 import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.StorageFormat;
+import io.tidemark.model.internal.FollowerTimings;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.Optional;

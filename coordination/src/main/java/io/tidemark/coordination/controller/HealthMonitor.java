@@ -243,7 +243,10 @@ public final class HealthMonitor {
             LOG.info("broker {} reports these brokers as unresponsive: {}", ports.brokerId(), own.findings());
         }
         if (!own.silent().equals(before.silent())) {
-            LOG.info("broker {} reports these brokers as silent: {}", ports.brokerId(), own.silent().keySet());
+            LOG.info(
+                    "broker {} reports these brokers as silent: {}",
+                    ports.brokerId(),
+                    own.silent().keySet());
         }
         if (!own.store().equals(before.store())) {
             LOG.info(

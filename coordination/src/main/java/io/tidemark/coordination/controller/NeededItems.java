@@ -43,7 +43,9 @@ final class NeededItems {
                 ClusterEvent.ReassignmentRequested.class,
                 (request, unreadable) -> reassignment(request.spec().id()));
         add(ClusterEvent.ReassignmentAltered.class, (request, unreadable) -> reassignment(request.id()));
-        add(ClusterEvent.AutopilotOrdered.class, (request, unreadable) -> reassignment(request.order().id()));
+        add(
+                ClusterEvent.AutopilotOrdered.class,
+                (request, unreadable) -> reassignment(request.order().id()));
         add(ClusterEvent.ProducerIdsRequested.class, (request, unreadable) -> Stream.of(ZkPaths.PRODUCER_ID_BLOCK));
         add(ClusterEvent.BrokerConfigsRequested.class, (request, unreadable) -> Stream.of(ZkPaths.BROKER_POLICY));
         add(ClusterEvent.BrokerAltered.class, NeededItems::ofBroker);

@@ -44,9 +44,13 @@ final class SilenceHistory {
         SortedMap<Integer, Peer> next = new TreeMap<>();
         watched.forEach(broker -> next.put(broker.id(), find(broker).orElseGet(() -> new Peer(broker.processNonce()))));
         peers = next;
-        // Then the fault is probably here. Those brokers stay excused until they respond: connections recover one by one.
-        boolean missesMost =
-                2 * peers.values().stream().filter(peer -> peer.pings >= MISSED_ROUNDS).count() > peers.size();
+        // Then the fault is probably here. Those brokers stay excused until they respond: connections recover one by
+        // one.
+        boolean missesMost = 2
+                        * peers.values().stream()
+                                .filter(peer -> peer.pings >= MISSED_ROUNDS)
+                                .count()
+                > peers.size();
         boolean overdue = false;
         boolean reported = false;
         for (Peer peer : peers.values()) {

@@ -1,10 +1,10 @@
 package io.tidemark.coordination.controller;
 
-import java.util.Map;
 import io.tidemark.coordination.zookeeper.HealthReport;
 import io.tidemark.model.BrokerRegistration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -66,6 +66,7 @@ final class SilenceReports {
         return brokers.size() > 1
                 && stalling.stream().allMatch(id -> id == brokerId)
                 && reporters.entrySet().stream()
-                        .allMatch(each -> each.getKey() == brokerId || each.getValue().equals(List.of(brokerId)));
+                        .allMatch(each ->
+                                each.getKey() == brokerId || each.getValue().equals(List.of(brokerId)));
     }
 }

@@ -1,10 +1,10 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.model.SafetyRule;
-import io.tidemark.model.SafetyRules;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.model.AutopilotStatus.Verdict;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.internal.AutopilotSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,14 +80,18 @@ final class SilenceVerdict {
 
         void judge(SilenceReports reports, boolean current) {
             boolean failing = reports.isFailing(broker.id());
-            boolean alone = failing && (reports.areOthersWell(broker.id()) || !rules.keeps(SafetyRule.SILENT_ONLY_IF_ALONE));
+            boolean alone =
+                    failing && (reports.areOthersWell(broker.id()) || !rules.keeps(SafetyRule.SILENT_ONLY_IF_ALONE));
             reported.update(current && alone);
             if (!failing) {
                 reason = null;
             } else if (!alone) {
                 // After a fault of many, one of them is the last to recover.
                 lastAmongOthersNs = nowNs;
-            } else if (reason == null && reported.hasLasted(1) && havePassed(WARM_UP_ROUNDS, firstSeenNs) && havePassed(SilenceHistory.ROUNDS, lastAmongOthersNs)) {
+            } else if (reason == null
+                    && reported.hasLasted(1)
+                    && havePassed(WARM_UP_ROUNDS, firstSeenNs)
+                    && havePassed(SilenceHistory.ROUNDS, lastAmongOthersNs)) {
                 reason = reasonIn(reports);
             }
         }
@@ -100,7 +104,8 @@ final class SilenceVerdict {
         }
 
         void demoteOrRelease(boolean demotes) {
-            if (onProbation && nowNs - lastSilentNs >= settings.scaled(PROBATION).toNanos()) {
+            if (onProbation
+                    && nowNs - lastSilentNs >= settings.scaled(PROBATION).toNanos()) {
                 onProbation = false;
             }
             if (reason != null) {

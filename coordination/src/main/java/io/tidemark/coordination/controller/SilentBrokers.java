@@ -1,8 +1,8 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.coordination.zookeeper.HealthReport;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.coordination.internal.BrokerVerdicts;
+import io.tidemark.coordination.zookeeper.HealthReport;
 import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.AutopilotStatus.Verdict;
 import io.tidemark.model.BrokerRegistration;

@@ -98,7 +98,8 @@ final class SlowVerdict {
 
     private boolean holds(Slow verdict, AutopilotSettings settings, long nowNs) {
         History history = known(verdict.brokerId());
-        Duration hold = settings.settle().multipliedBy(1L << Math.min(Math.max(0, history.demotions - 1), MAX_DOUBLINGS));
+        Duration hold =
+                settings.settle().multipliedBy(1L << Math.min(Math.max(0, history.demotions - 1), MAX_DOUBLINGS));
         return isWanted(settings)
                 && history.processNonce == verdict.processNonce()
                 && !hasPassed(hold, history.reportedNs, nowNs);

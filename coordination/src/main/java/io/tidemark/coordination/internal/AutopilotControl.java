@@ -16,7 +16,8 @@ public interface AutopilotControl {
     void view(Consumer<Optional<AutopilotView>> result);
 
     /** Starts a reassignment, unless the mode or a hold forbids the duty. The controller keeps it waiting under later holds. */
-    void start(int controllerEpoch, Duty duty, String reason, ReassignmentSpec spec, Consumer<Optional<String>> refusal);
+    void start(
+            int controllerEpoch, Duty duty, String reason, ReassignmentSpec spec, Consumer<Optional<String>> refusal);
 
     /** Cancels those of the moves that are open. A repair whose new replica is in sync ends on its target instead (I21). */
     void cancel(int controllerEpoch, String id, List<TopicPartition> partitions, Consumer<Optional<String>> refusal);

@@ -31,7 +31,8 @@ public record AutopilotView(
      * @param endedAtMs wall time; 0 while it is open, or if an older release ended it
      * @param throttleFixed whether an operator has set its rate, which the autopilot then leaves alone
      */
-    public record Run(ReassignmentStatus status, Optional<Duty> duty, String reason, long endedAtMs, boolean throttleFixed) {
+    public record Run(
+            ReassignmentStatus status, Optional<Duty> duty, String reason, long endedAtMs, boolean throttleFixed) {
         /** One whose rate no operator has set. */
         public Run(ReassignmentStatus status, Optional<Duty> duty, String reason, long endedAtMs) {
             this(status, duty, reason, endedAtMs, false);

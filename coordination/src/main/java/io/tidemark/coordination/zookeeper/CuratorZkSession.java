@@ -1,15 +1,15 @@
 package io.tidemark.coordination.zookeeper;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.io.IOException;
 import io.tidemark.coordination.zookeeper.ZkAnswers.Slot;
 import io.tidemark.coordination.zookeeper.ZkResult.Kind;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.zookeeper.Op;

@@ -274,7 +274,10 @@ public final class ZkCodec {
             // The first release leaves the added overrides behind when it removes a broker.
             configs.keySet().removeAll(read.getRemovedList());
             return new BrokerPolicy(
-                    new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs, new TreeSet<>(read.getEmptied().getReplicasList()));
+                    new TreeSet<>(read.getDrainedList()),
+                    new TreeSet<>(read.getRemovedList()),
+                    configs,
+                    new TreeSet<>(read.getEmptied().getReplicasList()));
         });
     }
 

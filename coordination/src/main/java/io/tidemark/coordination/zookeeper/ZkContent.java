@@ -82,18 +82,30 @@ public final class ZkContent {
             ReassignmentNote note) {
         /** An operator's, without the time of its end. */
         public Reassignment(
-            String owner,
-            ReassignmentStatus.State state,
-            long throttleBytesPerSecond,
-            int batchSize,
-            int movesPerBroker,
-            DailyWindow window,
-            long acceptedAtMs,
-            long blockedSinceMs,
-            long endNumber,
-            int chunks,
-            String marks) {
-            this(owner, state, throttleBytesPerSecond, batchSize, movesPerBroker, window, acceptedAtMs, blockedSinceMs, endNumber, chunks, marks, ReassignmentNote.NONE);
+                String owner,
+                ReassignmentStatus.State state,
+                long throttleBytesPerSecond,
+                int batchSize,
+                int movesPerBroker,
+                DailyWindow window,
+                long acceptedAtMs,
+                long blockedSinceMs,
+                long endNumber,
+                int chunks,
+                String marks) {
+            this(
+                    owner,
+                    state,
+                    throttleBytesPerSecond,
+                    batchSize,
+                    movesPerBroker,
+                    window,
+                    acceptedAtMs,
+                    blockedSinceMs,
+                    endNumber,
+                    chunks,
+                    marks,
+                    ReassignmentNote.NONE);
         }
     }
 }

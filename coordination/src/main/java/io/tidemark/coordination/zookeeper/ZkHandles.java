@@ -79,7 +79,8 @@ final class ZkHandles {
         // Events may come before the constructor returns; they wait until the handle was announced.
         CompletableFuture<ZooKeeper> announced = new CompletableFuture<>();
         Watcher watcher = event -> onEvent(announced.join(), event, curator::process);
-        ZooKeeper handle = new ZooKeeper(connect, timeoutMs, watcher, false, new LocalMemberFirst(connect), ZkClientConfigs.of(settings));
+        ZooKeeper handle = new ZooKeeper(
+                connect, timeoutMs, watcher, false, new LocalMemberFirst(connect), ZkClientConfigs.of(settings));
         if (!settings.digest().isEmpty()) {
             handle.addAuthInfo("digest", settings.digest().getBytes(StandardCharsets.UTF_8));
         }

@@ -301,7 +301,12 @@ final class ZkMessages {
                 node.getEndNumber(),
                 node.getChunks(),
                 node.getMarks(),
-                new ReassignmentNote(node.getDuty(), node.getReason(), node.getEndedAtMs(), node.getOverruledAtMs(), node.getThrottleFixed()));
+                new ReassignmentNote(
+                        node.getDuty(),
+                        node.getReason(),
+                        node.getEndedAtMs(),
+                        node.getOverruledAtMs(),
+                        node.getThrottleFixed()));
     }
 
     static StoredMove move(PartitionMove move) {

@@ -118,10 +118,16 @@ final class RestoreDetectorTest {
         restart();
         tree.delete(0, RestoreNodes.mark(1), ZkSession.ANY_VERSION);
 
-        detector.applied(new ClusterUpdate(true, new TreeMap<>(), 2, List.of(), List.of(), BrokerPolicy.NONE.withEmptied(returned)), 3);
+        detector.applied(
+                new ClusterUpdate(
+                        true, new TreeMap<>(), 2, List.of(), List.of(), BrokerPolicy.NONE.withEmptied(returned)),
+                3);
         pass(Duration.ofSeconds(1));
 
-        assertThat(RestoreNodes.decode("", tree.get(RestoreNodes.RESTORED).value()).orThrow().brokers()).containsExactly(4);
+        assertThat(RestoreNodes.decode("", tree.get(RestoreNodes.RESTORED).value())
+                        .orThrow()
+                        .brokers())
+                .containsExactly(4);
     }
 
     private int controllerEpoch() {

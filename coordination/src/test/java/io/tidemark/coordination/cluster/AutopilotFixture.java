@@ -39,12 +39,15 @@ final class AutopilotFixture {
     }
 
     void mode(String mode) {
-        ConfigChange change = new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("autopilot.mode", mode)), new TreeSet<>());
-        assertThat(moves.ask(new ClusterEvent.BrokerConfigsRequested(TOKEN, change, Effect.APPLIED))).isInstanceOf(Answer.BrokerConfigs.class);
+        ConfigChange change =
+                new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("autopilot.mode", mode)), new TreeSet<>());
+        assertThat(moves.ask(new ClusterEvent.BrokerConfigsRequested(TOKEN, change, Effect.APPLIED)))
+                .isInstanceOf(Answer.BrokerConfigs.class);
     }
 
     void alter(BrokerAction action, int broker) {
-        assertThat(moves.ask(new ClusterEvent.BrokerAltered(TOKEN, broker, action, Effect.APPLIED))).isInstanceOf(Answer.Brokers.class);
+        assertThat(moves.ask(new ClusterEvent.BrokerAltered(TOKEN, broker, action, Effect.APPLIED)))
+                .isInstanceOf(Answer.Brokers.class);
     }
 
     void lose(int broker) {
@@ -58,8 +61,10 @@ final class AutopilotFixture {
 
     void failOver() {
         moves.failOver();
-        cluster.state().questions().forEach((id, question) -> moves.settle(cluster.on(
-                new ClusterEvent.IdentifyAnswered(id, question.registration().brokerEpoch(), OptionalLong.empty()))));
+        cluster.state()
+                .questions()
+                .forEach((id, question) -> moves.settle(cluster.on(new ClusterEvent.IdentifyAnswered(
+                        id, question.registration().brokerEpoch(), OptionalLong.empty()))));
     }
 
     AutopilotView view() {
@@ -72,15 +77,24 @@ final class AutopilotFixture {
 
     /** Moves the first partitions to these targets, one at a time; returns the refusal, or "". */
     String start(Duty duty, String... targets) {
-        return start("r", duty, IntStream.range(0, targets.length).mapToObj(at -> moves.move(at, targets[at])).toList());
+        return start(
+                "r",
+                duty,
+                IntStream.range(0, targets.length)
+                        .mapToObj(at -> moves.move(at, targets[at]))
+                        .toList());
     }
 
     String start(String id, Duty duty, List<PartitionMove> wanted) {
-        return order(cluster.state().controllerEpoch(), new AutopilotOrder.Start(duty, "why", new ReassignmentSpec(id, "autopilot", RATE, 1, wanted), 0));
+        return order(
+                cluster.state().controllerEpoch(),
+                new AutopilotOrder.Start(duty, "why", new ReassignmentSpec(id, "autopilot", RATE, 1, wanted), 0));
     }
 
     String order(int controllerEpoch, AutopilotOrder order) {
-        return moves.ask(new ClusterEvent.AutopilotOrdered(TOKEN, controllerEpoch, order)) instanceof Answer.Refused no ? no.message() : "";
+        return moves.ask(new ClusterEvent.AutopilotOrdered(TOKEN, controllerEpoch, order)) instanceof Answer.Refused no
+                ? no.message()
+                : "";
     }
 
     /** Of the first partition. */

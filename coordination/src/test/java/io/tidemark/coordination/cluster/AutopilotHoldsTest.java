@@ -46,9 +46,14 @@ final class AutopilotHoldsTest {
         pilot.lose(3);
 
         Decision decision = new ClusterMachine(ClusterFixture.settings())
-                .decide(cluster.state(), new ClusterEvent.AutopilotAsked(TOKEN), 100 * GONE.toMillis(), SETTLE.toMillis() + 7);
+                .decide(
+                        cluster.state(),
+                        new ClusterEvent.AutopilotAsked(TOKEN),
+                        100 * GONE.toMillis(),
+                        SETTLE.toMillis() + 7);
 
-        assertThat(((Answer.Autopilot) ClusterFixture.answer(decision)).view().down()).isEqualTo(Map.of(3, Duration.ofMillis(7)));
+        assertThat(((Answer.Autopilot) ClusterFixture.answer(decision)).view().down())
+                .isEqualTo(Map.of(3, Duration.ofMillis(7)));
     }
 
     @Test
@@ -85,7 +90,9 @@ final class AutopilotHoldsTest {
     void shouldStartNothingInAMassOutage(int brokers, int second, String refusal) {
         for (int id = 1; id <= brokers; id++) {
             long continues = id <= 5 ? cluster.node(id).brokerEpoch() : -1;
-            cluster.register(cluster.registration(id, 1, continues).toBuilder().rack("r" + id / 2).build());
+            cluster.register(cluster.registration(id, 1, continues).toBuilder()
+                    .rack("r" + id / 2)
+                    .build());
         }
         pilot.lose(second);
         pilot.loseForGood(3);
@@ -158,7 +165,8 @@ final class AutopilotHoldsTest {
         cluster.register(cluster.registration(6, 1, -1));
         moves.inSync(1, ids("23"));
         moves.start("other", 1, moves.move(2, "341"));
-        cluster.on(new ClusterEvent.BrokersImpaired(new TreeMap<>(Map.of(4, new Impairment(1, Impairment.Level.RECOVERING, "")))));
+        cluster.on(new ClusterEvent.BrokersImpaired(
+                new TreeMap<>(Map.of(4, new Impairment(1, Impairment.Level.RECOVERING, "")))));
 
         assertThat(pilot.holds()).containsExactly("broker-impaired", "out-of-sync", "broker-started", "reassignment");
         assertThat(pilot.start(Duty.RACKS, "124")).isEqualTo("broker 4 is impaired");

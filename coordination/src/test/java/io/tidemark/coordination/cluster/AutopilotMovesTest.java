@@ -110,9 +110,13 @@ final class AutopilotMovesTest {
         int writes = cluster.writeCount();
         ReassignmentSpec spec = new ReassignmentSpec("op", "ann", RATE, 1, List.of(moves.move(0, "125")));
 
-        assertThat(moves.ask(new ClusterEvent.ReassignmentRequested(TOKEN, spec, 0, Effect.SAID))).isInstanceOf(Answer.Reassignments.class);
-        assertThat(moves.start("op", 1, moves.move(0, "125"), moves.move(1, "239"))).isInstanceOf(Answer.Refused.class);
-        assertThat(moves.start("op", 1, moves.move(0, "1534"))).asString().contains("would raise the replication factor");
+        assertThat(moves.ask(new ClusterEvent.ReassignmentRequested(TOKEN, spec, 0, Effect.SAID)))
+                .isInstanceOf(Answer.Reassignments.class);
+        assertThat(moves.start("op", 1, moves.move(0, "125"), moves.move(1, "239")))
+                .isInstanceOf(Answer.Refused.class);
+        assertThat(moves.start("op", 1, moves.move(0, "1534")))
+                .asString()
+                .contains("would raise the replication factor");
         assertThat(cluster.writeCount()).isEqualTo(writes);
     }
 
@@ -121,7 +125,8 @@ final class AutopilotMovesTest {
     void shouldGiveWayToKafkasApiAtOnce(String target) {
         pilot.start(Duty.FILL, "124");
 
-        Answer answer = moves.ask(new ClusterEvent.MovesRequested(TOKEN, "ann", List.of(new PartitionTarget(ClusterFixture.PARTITION, ids(target))), 1, 0));
+        Answer answer = moves.ask(new ClusterEvent.MovesRequested(
+                TOKEN, "ann", List.of(new PartitionTarget(ClusterFixture.PARTITION, ids(target))), 1, 0));
         moves.finish(0);
 
         assertThat(answer).isEqualTo(new Answer.MoveResults(List.of(Optional.empty())));
@@ -165,13 +170,15 @@ final class AutopilotMovesTest {
         assertThat(listed(false)).extracting(ReassignmentStatus::id).containsExactly("op");
         assertThat(listed(true))
                 .allMatch(each -> each.endedAtMs() == SETTLE.toMillis())
-                .filteredOn(each -> each.duty().equals("leaders") && each.reason().equals("why"))
+                .filteredOn(
+                        each -> each.duty().equals("leaders") && each.reason().equals("why"))
                 .extracting(ReassignmentStatus::id)
                 .hasSize(50)
                 .doesNotContain("a0", "a1");
     }
 
     private List<ReassignmentStatus> listed(boolean withAutopilot) {
-        return ((Answer.Reassignments) moves.ask(new ClusterEvent.ReassignmentsAsked(TOKEN, "", withAutopilot))).statuses();
+        return ((Answer.Reassignments) moves.ask(new ClusterEvent.ReassignmentsAsked(TOKEN, "", withAutopilot)))
+                .statuses();
     }
 }

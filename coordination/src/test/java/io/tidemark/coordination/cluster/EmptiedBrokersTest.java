@@ -58,7 +58,9 @@ final class EmptiedBrokersTest {
         }
 
         cluster.failOverAfter(backup);
-        cluster.replaceState(RestoreFence.decide(cluster.state(), new RestoreFence.Start(0, true, Optional.of(mark)), SafetyRules.ALL).next());
+        cluster.replaceState(RestoreFence.decide(
+                        cluster.state(), new RestoreFence.Start(0, true, Optional.of(mark)), SafetyRules.ALL)
+                .next());
         cluster.brokersChanged();
         moves.pass(GONE);
 
@@ -79,6 +81,7 @@ final class EmptiedBrokersTest {
     }
 
     private List<String> obstacles() {
-        return ((Answer.StopObstacles) moves.ask(new ClusterEvent.StopAsked(TOKEN, List.of(5)))).obstacles().stream().map(StopObstacle::subject).toList();
+        return ((Answer.StopObstacles) moves.ask(new ClusterEvent.StopAsked(TOKEN, List.of(5))))
+                .obstacles().stream().map(StopObstacle::subject).toList();
     }
 }

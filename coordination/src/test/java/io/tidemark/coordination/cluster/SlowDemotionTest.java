@@ -116,7 +116,8 @@ final class SlowDemotionTest {
                 TOKEN, new TopicSpec("t", 1, 3, new TreeMap<>()), ClusterFixture.TOPIC_ID, 0));
         assertThat(cluster.partition().leader()).isEqualTo(1);
 
-        ClusterFixture.all(created, Command.StartTimer.class).forEach(timer -> cluster.on(timer.event().firedAt(0)));
+        ClusterFixture.all(created, Command.StartTimer.class)
+                .forEach(timer -> cluster.on(timer.event().firedAt(0)));
 
         assertThat(cluster.partition().leader()).isEqualTo(2);
     }

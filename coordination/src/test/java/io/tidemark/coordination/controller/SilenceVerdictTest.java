@@ -1,6 +1,5 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.model.SafetyRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Impairment.Level;
@@ -8,6 +7,7 @@ import io.tidemark.coordination.zookeeper.HealthReport;
 import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.AutopilotStatus.Verdict;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.internal.AutopilotSettings;
 import java.time.Duration;
 import java.util.Map;

@@ -95,7 +95,8 @@ final class SlowBrokersTest {
         assertThat(after(20)).containsExactly(4);
     }
 
-    // PD #9384: the recovery time ran from the detection. It runs from the last report, which outlasts the fault by three windows.
+    // PD #9384: the recovery time ran from the detection. It runs from the last report, which outlasts the fault by
+    // three windows.
     @Test
     void shouldCountTheHoldFromTheLastReport() {
         sample(3, LATE);

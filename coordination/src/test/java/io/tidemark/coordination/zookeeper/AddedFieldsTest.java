@@ -41,12 +41,15 @@ class AddedFieldsTest {
     @Test
     void theAutopilotsFieldsAreStoredOnlyWhereTheyAreSet() {
         Endpoint at = new Endpoint("host", 1);
-        BrokerRegistration broker = new BrokerRegistration(1, 5, 7, at, at, at, "", List.of("d"), -1).withSoftwareVersion("1+g2");
+        BrokerRegistration broker =
+                new BrokerRegistration(1, 5, 7, at, at, at, "", List.of("d"), -1).withSoftwareVersion("1+g2");
         BrokerPolicy policy = BrokerPolicy.NONE.withEmptied(new TreeSet<>(List.of(3)));
         ReassignmentNote note = new ReassignmentNote("newer", "why", 3, 4, true);
 
         assertThat(ZkMessages.broker(1, 5, ZkMessages.broker(broker))).isEqualTo(broker);
-        assertThat(ZkCodec.decodeBrokerPolicy(ZkCodec.encodeBrokerPolicy(policy, "")).value()).isEqualTo(policy);
+        assertThat(ZkCodec.decodeBrokerPolicy(ZkCodec.encodeBrokerPolicy(policy, ""))
+                        .value())
+                .isEqualTo(policy);
         assertThat(ZkCodec.decodeReassignment("r", header(note)).value().note()).isEqualTo(note);
         assertThat(note.knownDuty()).contains(Duty.LOAD);
         assertThat(header(ReassignmentNote.NONE)).doesNotContain("duty", "reason", "endedAtMs");
@@ -55,7 +58,9 @@ class AddedFieldsTest {
 
     private static String header(ReassignmentNote note) {
         return ZkCodec.encodeReassignment(
-                new ZkContent.Reassignment("ann", ReassignmentStatus.State.RUNNING, 0, 1, 0, DailyWindow.ALWAYS, 1, 0, 0, 1, ".", note), "");
+                new ZkContent.Reassignment(
+                        "ann", ReassignmentStatus.State.RUNNING, 0, 1, 0, DailyWindow.ALWAYS, 1, 0, 0, 1, ".", note),
+                "");
     }
 
     @Test

@@ -110,7 +110,8 @@ final class CuratorZkSessionIT {
             long id = session.sessionId();
 
             // when the member responds
-            Runnable leave = CompletableFuture.supplyAsync(session::probeServer, loop).get();
+            Runnable leave =
+                    CompletableFuture.supplyAsync(session::probeServer, loop).get();
             created(session, "/e", "", CreateMode.EPHEMERAL);
             loop.execute(leave);
 

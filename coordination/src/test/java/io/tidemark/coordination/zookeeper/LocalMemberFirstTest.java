@@ -14,6 +14,7 @@ final class LocalMemberFirstTest {
 
         assertThat(members.next(0).getPort()).isEqualTo(2);
         members.onConnected();
-        assertThat(List.of(members.next(0).getPort(), members.next(0).getPort())).containsExactlyInAnyOrder(1, 3);
+        assertThat(List.of(members.next(0).getPort(), members.next(0).getPort()))
+                .containsExactlyInAnyOrder(1, 3);
     }
 }

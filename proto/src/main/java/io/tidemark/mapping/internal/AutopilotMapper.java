@@ -115,7 +115,11 @@ public final class AutopilotMapper {
     }
 
     private static Verdict verdict(AutopilotVerdict wire) {
-        return new Verdict(wire.getBrokerId(), constant(Verdict.Kind.class, KIND, wire.getKind()), wire.getDemoted(), wire.getReason());
+        return new Verdict(
+                wire.getBrokerId(),
+                constant(Verdict.Kind.class, KIND, wire.getKind()),
+                wire.getDemoted(),
+                wire.getReason());
     }
 
     private static AdvisedMove move(AutopilotMove wire) {
@@ -123,7 +127,13 @@ public final class AutopilotMapper {
     }
 
     private static Decision decision(AutopilotDecision wire) {
-        return new Decision(wire.getAtMs(), wire.getEndedAtMs(), wire.getAction(), wire.getSubject(), wire.getReason(), wire.getOutcome());
+        return new Decision(
+                wire.getAtMs(),
+                wire.getEndedAtMs(),
+                wire.getAction(),
+                wire.getSubject(),
+                wire.getReason(),
+                wire.getOutcome());
     }
 
     private static <E extends Enum<E>> E constant(Class<E> type, String prefix, Enum<?> wire) {

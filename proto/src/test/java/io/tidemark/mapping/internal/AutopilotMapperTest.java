@@ -26,7 +26,8 @@ final class AutopilotMapperTest {
         for (Mode mode : Mode.values()) {
             for (State state : State.values()) {
                 AutopilotStatus status = status(mode, state);
-                assertThat(AutopilotMapper.fromWire(AutopilotMapper.toWire(status))).isEqualTo(status);
+                assertThat(AutopilotMapper.fromWire(AutopilotMapper.toWire(status)))
+                        .isEqualTo(status);
             }
         }
     }
@@ -44,13 +45,18 @@ final class AutopilotMapperTest {
     }
 
     private static AutopilotStatus status(Mode mode, State state) {
-        PartitionMove move = new PartitionMove(new TopicId(1, 2), new TopicPartition("t", 3), 4, List.of(1), List.of(2));
+        PartitionMove move =
+                new PartitionMove(new TopicId(1, 2), new TopicPartition("t", 3), 4, List.of(1), List.of(2));
         return new AutopilotStatus(
                 mode,
                 5,
                 List.of(new Hold("a", true, "b", "c")),
-                Stream.of(Duty.values()).map(duty -> new DutyStatus(duty, state, "d", "e", 6, List.of("f"))).toList(),
-                Stream.of(Verdict.Kind.values()).map(kind -> new Verdict(7, kind, true, "g")).toList(),
+                Stream.of(Duty.values())
+                        .map(duty -> new DutyStatus(duty, state, "d", "e", 6, List.of("f")))
+                        .toList(),
+                Stream.of(Verdict.Kind.values())
+                        .map(kind -> new Verdict(7, kind, true, "g"))
+                        .toList(),
                 List.of(new AdvisedMove(move, 8, "h")),
                 List.of(new Decision(9, 10, "i", "j", "k", "l")));
     }

@@ -1,7 +1,5 @@
 package io.tidemark.replication.partition;
 
-import io.tidemark.model.internal.Exclusion;
-import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.BrokerReplicas.FollowerLag;
@@ -10,7 +8,9 @@ import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.internal.Exclusion;
 import io.tidemark.replication.internal.CommitGate;
+import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.replication.partition.IsrProposal.ProposedMember;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.tidemark.replication.partition;
 
-import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.internal.DurableBatches;
+import io.tidemark.replication.internal.SlowFollowers;
 import java.time.Duration;
 
 /**
@@ -50,7 +50,15 @@ public record ReplicaSettings(
             Duration deletionWaitMax,
             Duration keyCompareInterval,
             DurableBatches durable) {
-        this(replicaLagTimeMax, truncation, flushMode, rules, deletionWaitMax, keyCompareInterval, durable, SlowFollowers.UNUSED);
+        this(
+                replicaLagTimeMax,
+                truncation,
+                flushMode,
+                rules,
+                deletionWaitMax,
+                keyCompareInterval,
+                durable,
+                SlowFollowers.UNUSED);
     }
 
     /** The flush mode holds for all batches. */

@@ -1,6 +1,5 @@
 package io.tidemark.replication.partition;
 
-import io.tidemark.replication.internal.SlowFollowers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.FlushMode;
@@ -9,6 +8,7 @@ import io.tidemark.core.log.LogEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.internal.SlowFollowers;
 import java.time.Duration;
 
 /** A leader (broker 1, broker epoch 101) in epoch 5 with the time and the local end that the test sets. */

@@ -173,7 +173,8 @@ public final class ControllerCalls {
             ofReassignments(AdminRequest.ALTER_REASSIGNMENT, (request, context) -> alterReassignment(request)),
             ofReassignments(
                     AdminRequest.LIST_REASSIGNMENTS,
-                    (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId(), request.getIncludeAutopilot())),
+                    (request, context) -> token ->
+                            new ClusterEvent.ReassignmentsAsked(token, request.getId(), request.getIncludeAutopilot())),
             DESCRIBE_BROKERS,
             ControllerCall.of(
                     AdminRequest.ALTER_BROKER,

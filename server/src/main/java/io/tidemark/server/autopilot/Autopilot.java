@@ -69,7 +69,8 @@ final class Autopilot {
             long heapBytes) {}
 
     /** What is forgotten with a change of controller, and when the mode becomes or ceases to be {@code off}. */
-    private record Term(int controllerEpoch, boolean isOff, Planners planners, Duties duties, AutopilotFindings findings) {
+    private record Term(
+            int controllerEpoch, boolean isOff, Planners planners, Duties duties, AutopilotFindings findings) {
         boolean covers(int epoch, AutopilotSettings settings) {
             return epoch == controllerEpoch && isOff == (settings.mode() == Mode.OFF);
         }
@@ -84,7 +85,10 @@ final class Autopilot {
 
     /** Empty unless this broker is the controller. Thread-safe. */
     Optional<Snapshot> snapshot() {
-        return snapshot.filter(last -> ports.state().get().filter(state -> state.controllerEpoch() == last.controllerEpoch()).isPresent());
+        return snapshot.filter(last -> ports.state()
+                .get()
+                .filter(state -> state.controllerEpoch() == last.controllerEpoch())
+                .isPresent());
     }
 
     /** Runs a round as soon as possible. Thread-safe. */
@@ -108,12 +112,15 @@ final class Autopilot {
             term = null;
             snapshot = Optional.empty();
             endRound(ROUND_PAUSE);
-        } else if (known == null || known.isOff() || !known.covers(state.controllerEpoch(), LiveConfig.autopilot(state.policy()))) {
+        } else if (known == null
+                || known.isOff()
+                || !known.covers(state.controllerEpoch(), LiveConfig.autopilot(state.policy()))) {
             withView((view, cluster) -> withoutReading(view));
         } else if (heapNeeded(state) > ports.heapBytes()) {
             String remedy = "give the brokers a heap of more than " + ((heapNeeded(state) >> 20) + 1) + " MiB";
             Stream.of(Duty.values())
-                    .forEach(duty -> known.duties().giveUp(duty, "the controller's heap is too small to plan for this cluster", remedy));
+                    .forEach(duty -> known.duties()
+                            .giveUp(duty, "the controller's heap is too small to plan for this cluster", remedy));
             withView((view, cluster) -> publish(known, view, Optional.empty()));
         } else {
             // Most reports are from now, however long the last broker takes.
@@ -157,7 +164,10 @@ final class Autopilot {
             if (commands.isEmpty()) {
                 publish(current, view, Optional.of(reading));
             } else {
-                send(current, commands.iterator(), () -> withView((after, changed) -> publish(current, after, Optional.of(reading))));
+                send(
+                        current,
+                        commands.iterator(),
+                        () -> withView((after, changed) -> publish(current, after, Optional.of(reading))));
             }
         });
     }

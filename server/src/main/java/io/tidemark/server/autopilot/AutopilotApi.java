@@ -27,17 +27,20 @@ public final class AutopilotApi {
     }
 
     /** Needs DESCRIBE on the cluster, and on a topic to see its moves and obstacles. */
-    public void describe(Caller caller, DescribeAutopilotRequest request, Responder<DescribeAutopilotResponse> responder)
+    public void describe(
+            Caller caller, DescribeAutopilotRequest request, Responder<DescribeAutopilotResponse> responder)
             throws NotAuthorizedException {
         NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.DESCRIBE)));
-        status.get().ifPresentOrElse(
-                all -> responder.respond(AutopilotMapper.toWire(shownTo(caller, all, request.getWithPlan())), ErrorCode.NONE),
-                () -> responder.respond(
-                        Responses.withError(
-                                DescribeAutopilotResponse.getDefaultInstance(),
-                                ErrorCode.NOT_CONTROLLER,
-                                "the autopilot runs on the active controller, which this broker is not"),
-                        ErrorCode.NOT_CONTROLLER));
+        status.get()
+                .ifPresentOrElse(
+                        all -> responder.respond(
+                                AutopilotMapper.toWire(shownTo(caller, all, request.getWithPlan())), ErrorCode.NONE),
+                        () -> responder.respond(
+                                Responses.withError(
+                                        DescribeAutopilotResponse.getDefaultInstance(),
+                                        ErrorCode.NOT_CONTROLLER,
+                                        "the autopilot runs on the active controller, which this broker is not"),
+                                ErrorCode.NOT_CONTROLLER));
     }
 
     private static AutopilotStatus shownTo(Caller caller, AutopilotStatus all, boolean withPlan) {
@@ -47,9 +50,14 @@ public final class AutopilotApi {
                 all.mode(),
                 all.readAtMs(),
                 all.holds(),
-                all.duties().stream().map(duty -> caller.isRestricted() ? redacted(duty, sees) : duty).toList(),
+                all.duties().stream()
+                        .map(duty -> caller.isRestricted() ? redacted(duty, sees) : duty)
+                        .toList(),
                 all.verdicts(),
-                all.plan().stream().filter(each -> withPlan && sees.test(each.move().partition().topic())).toList(),
+                all.plan().stream()
+                        .filter(each ->
+                                withPlan && sees.test(each.move().partition().topic()))
+                        .toList(),
                 all.history());
     }
 

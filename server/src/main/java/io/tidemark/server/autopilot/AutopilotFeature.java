@@ -43,13 +43,17 @@ public final class AutopilotFeature implements BrokerFeature {
     public void beforeRequestLayer(BrokerAssembly broker, Transport.Inbound inbound, RequestPorts ports, Steps steps)
             throws StartFailure, InterruptedException {
         BrokerEnvironment environment = context.environment();
-        EventLoops.Loop loop = steps.start("autopilot", () -> environment.loops().open("autopilot"), EventLoops.Loop::close);
+        EventLoops.Loop loop =
+                steps.start("autopilot", () -> environment.loops().open("autopilot"), EventLoops.Loop::close);
         prepared = new Prepared(broker, loop, new Journal(inbound.audit(), environment.registry()));
-        new AutopilotMeters(environment.registry(), this::snapshot).register(environment.clock(), () -> history.inForce());
+        new AutopilotMeters(environment.registry(), this::snapshot)
+                .register(environment.clock(), () -> history.inForce());
         context.health().add(() -> snapshot().map(Snapshot::findings).orElse(List.of()));
-        context.health().add(() -> broker.controller().state()
-                .map(state -> AutopilotFindings.ofEmptiedBrokers(state.policy()))
-                .orElse(List.of()));
+        context.health()
+                .add(() -> broker.controller()
+                        .state()
+                        .map(state -> AutopilotFindings.ofEmptiedBrokers(state.policy()))
+                        .orElse(List.of()));
     }
 
     @Override
@@ -79,7 +83,8 @@ public final class AutopilotFeature implements BrokerFeature {
         }
         ClusterView view = context.metadata().view();
         AutopilotSettings settings = LiveConfig.autopilot(view.policy());
-        if (view.controllerEpoch() != pushedEpoch || !settings.equals(local.verdicts().settings())) {
+        if (view.controllerEpoch() != pushedEpoch
+                || !settings.equals(local.verdicts().settings())) {
             pushedEpoch = view.controllerEpoch();
             local.verdicts().settingsAre(settings);
             local.autopilot().wake();
@@ -93,16 +98,18 @@ public final class AutopilotFeature implements BrokerFeature {
 
     /** With the plan; empty unless this broker is the controller. */
     public Optional<AutopilotStatus> status() {
-        return Optional.ofNullable(running).flatMap(local -> local.autopilot().snapshot()
-                .map(Snapshot::status)
-                .map(last -> new AutopilotStatus(
-                        local.verdicts().settings().mode(),
-                        last.readAtMs(),
-                        last.holds(),
-                        last.duties(),
-                        local.verdicts().current(),
-                        last.plan(),
-                        history.merged(last.history()))));
+        return Optional.ofNullable(running)
+                .flatMap(local -> local.autopilot()
+                        .snapshot()
+                        .map(Snapshot::status)
+                        .map(last -> new AutopilotStatus(
+                                local.verdicts().settings().mode(),
+                                last.readAtMs(),
+                                last.holds(),
+                                last.duties(),
+                                local.verdicts().current(),
+                                last.plan(),
+                                history.merged(last.history()))));
     }
 
     private Optional<Snapshot> snapshot() {

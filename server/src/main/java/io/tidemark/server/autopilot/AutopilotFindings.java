@@ -34,8 +34,8 @@ final class AutopilotFindings {
                 findings.add(new Finding(
                         isStuck ? Finding.Kind.AUTOPILOT_STUCK : Finding.Kind.AUTOPILOT_HELD,
                         DutyReport.word(duty),
-                        "the autopilot's duty " + DutyReport.word(duty) + " is " + DutyReport.word(status.state()) + ": "
-                                + status.reason() + ". See: tidemark autopilot status"));
+                        "the autopilot's duty " + DutyReport.word(duty) + " is " + DutyReport.word(status.state())
+                                + ": " + status.reason() + ". See: tidemark autopilot status"));
             }
         }
         return List.copyOf(findings);
@@ -46,7 +46,9 @@ final class AutopilotFindings {
                 .map(id -> new Finding(
                         Finding.Kind.BROKER_GONE,
                         Integer.toString(id),
-                        "broker " + id + " is gone, and has no replicas left. If it will not return, run: tidemark broker remove " + id))
+                        "broker " + id
+                                + " is gone, and has no replicas left. If it will not return, run: tidemark broker remove "
+                                + id))
                 .toList();
     }
 }

@@ -26,7 +26,11 @@ final class AutopilotMeters {
 
     void register(Clock clock, Supplier<List<Verdict>> verdicts) {
         for (Verdict.Kind kind : Verdict.Kind.values()) {
-            gauge("tidemark.autopilot.brokers", now -> verdicts.get().stream().filter(each -> each.kind() == kind).count())
+            gauge(
+                            "tidemark.autopilot.brokers",
+                            now -> verdicts.get().stream()
+                                    .filter(each -> each.kind() == kind)
+                                    .count())
                     .description("brokers with this verdict, demoted or not")
                     .tag("verdict", DutyReport.word(kind))
                     .register(registry);
@@ -38,13 +42,22 @@ final class AutopilotMeters {
                     .register(registry);
         }
         for (State state : State.values()) {
-            gauge("tidemark.autopilot.duties", now -> duties(now).filter(each -> each.state() == state).count())
+            gauge(
+                            "tidemark.autopilot.duties",
+                            now -> duties(now)
+                                    .filter(each -> each.state() == state)
+                                    .count())
                     .description("the autopilot's duties in this state")
                     .tag("state", DutyReport.word(state))
                     .register(registry);
         }
         for (Duty duty : Duty.values()) {
-            gauge("tidemark.autopilot.moves", now -> duties(now).filter(each -> each.duty() == duty).mapToInt(DutyStatus::moves).sum())
+            gauge(
+                            "tidemark.autopilot.moves",
+                            now -> duties(now)
+                                    .filter(each -> each.duty() == duty)
+                                    .mapToInt(DutyStatus::moves)
+                                    .sum())
                     .description("moves that a duty advises or has open")
                     .tag("duty", DutyReport.word(duty))
                     .register(registry);
@@ -59,7 +72,8 @@ final class AutopilotMeters {
     }
 
     private Gauge.Builder<Supplier<Number>> gauge(String name, ToDoubleFunction<Snapshot> value) {
-        return Gauge.builder(name, () -> snapshot.get().map(value::applyAsDouble).orElse(0.0));
+        return Gauge.builder(
+                name, () -> snapshot.get().map(value::applyAsDouble).orElse(0.0));
     }
 
     private static Stream<DutyStatus> duties(Snapshot now) {

@@ -22,9 +22,16 @@ import java.util.stream.Collectors;
 record CommittedCluster(ClusterState state) {
     ClusterLayout layout(String clusterId, Collection<BrokerReplicas> reports, List<Run> runs) {
         SortedMap<Integer, Metadata.Broker> brokers = new TreeMap<>();
-        state.reachable().forEach((id, broker) -> brokers.put(
-                id,
-                new Metadata.Broker(id, broker.client(), null, broker.rack(), state.policy().drained().contains(id), broker.capacity())));
+        state.reachable()
+                .forEach((id, broker) -> brokers.put(
+                        id,
+                        new Metadata.Broker(
+                                id,
+                                broker.client(),
+                                null,
+                                broker.rack(),
+                                state.policy().drained().contains(id),
+                                broker.capacity())));
         SortedMap<String, Metadata.Topic> topics = new TreeMap<>();
         state.topics().forEach((name, topic) -> topics.put(name, topic(topic)));
         return ClusterLayout.of(
@@ -43,7 +50,10 @@ record CommittedCluster(ClusterState state) {
     /** A value that this version does not understand pins the topic. */
     SortedSet<String> pinned() {
         return state.topics().values().stream()
-                .filter(topic -> !topic.configs().getOrDefault(AutopilotSettings.PINNED, "false").strip().equalsIgnoreCase("false"))
+                .filter(topic -> !topic.configs()
+                        .getOrDefault(AutopilotSettings.PINNED, "false")
+                        .strip()
+                        .equalsIgnoreCase("false"))
                 .map(Topic::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

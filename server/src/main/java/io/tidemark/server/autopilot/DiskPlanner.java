@@ -44,7 +44,9 @@ final class DiskPlanner implements DutyPlanner {
         int goal = DiskSpace.limitPercent(duty(), settings);
         List<Volume> over = fullerThan(settings.diskPercent());
         track(reading, over, goal);
-        List<Volume> full = fullerThan(goal).stream().filter(volume -> due.containsKey(volume.name())).toList();
+        List<Volume> full = fullerThan(goal).stream()
+                .filter(volume -> due.containsKey(volume.name()))
+                .toList();
         if (full.isEmpty()) {
             return AdviceParts.watching(
                     reading, describe(over, "is relieved if that lasts for " + AdviceParts.time(settings.settle())));
@@ -58,7 +60,8 @@ final class DiskPlanner implements DutyPlanner {
             if (bytes > 0) {
                 excesses.add(new Steps.Excess(volume.broker(), volume.directories(), bytes));
                 held.stream()
-                        .filter(partition -> reading.pinned().contains(partition.name().topic()))
+                        .filter(partition ->
+                                reading.pinned().contains(partition.name().topic()))
                         .forEach(partition -> pinned.add(new Plan.Problem(partition.name(), "its topic is pinned")));
             }
         }
@@ -81,21 +84,31 @@ final class DiskPlanner implements DutyPlanner {
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
         int goal = DiskSpace.limitPercent(duty(), reading.view().settings());
-        return limits.obsolete(reading, duty(), running, (move, partition) -> move.removing().stream()
-                .allMatch(id -> disks.volumeOf(partition, id)
-                        .filter(volume -> volume.bytesAbove(goal) <= 0 && isRelieved(volume, reading))
-                        .isPresent()));
+        return limits.obsolete(
+                reading,
+                duty(),
+                running,
+                (move, partition) -> move.removing().stream()
+                        .allMatch(id -> disks.volumeOf(partition, id)
+                                .filter(volume -> volume.bytesAbove(goal) <= 0 && isRelieved(volume, reading))
+                                .isPresent()));
     }
 
     private void track(Reading reading, List<Volume> over, int goal) {
         above.update(over.stream().map(Volume::name).toList(), reading.nanos());
         relieved.update(
-                disks.volumes().stream().filter(volume -> volume.bytesAbove(goal) <= 0).map(Volume::name).toList(),
+                disks.volumes().stream()
+                        .filter(volume -> volume.bytesAbove(goal) <= 0)
+                        .map(Volume::name)
+                        .toList(),
                 reading.nanos());
         over.stream()
-                .filter(volume -> above.hasLasted(volume.name(), reading.view().settings().settle(), reading.nanos()))
+                .filter(volume ->
+                        above.hasLasted(volume.name(), reading.view().settings().settle(), reading.nanos()))
                 .forEach(volume -> due.put(volume.name(), volume));
-        due.values().removeIf(volume -> isRelieved(volume, reading) || !reading.layout().brokers().containsKey(volume.broker()));
+        due.values()
+                .removeIf(volume -> isRelieved(volume, reading)
+                        || !reading.layout().brokers().containsKey(volume.broker()));
     }
 
     /** It takes two readings: one that meets a deletion counts its bytes as both free and about to be freed. */
@@ -115,7 +128,8 @@ final class DiskPlanner implements DutyPlanner {
     private Map<TopicPartition, List<Integer>> removals(Reading reading) {
         Map<TopicPartition, List<Integer>> removing = new HashMap<>();
         reading.view().runs().stream()
-                .filter(run -> run.status().state() == ReassignmentStatus.State.RUNNING || run.duty().equals(Optional.of(duty())))
+                .filter(run -> run.status().state() == ReassignmentStatus.State.RUNNING
+                        || run.duty().equals(Optional.of(duty())))
                 .flatMap(run -> ClusterLayout.unfinished(run.status()))
                 .forEach(move -> removing.put(move.partition(), move.removing()));
         return removing;
@@ -124,9 +138,10 @@ final class DiskPlanner implements DutyPlanner {
     private static long leavingBytes(
             List<ClusterLayout.Partition> held, int broker, Map<TopicPartition, List<Integer>> removing) {
         return held.stream()
-                .filter(partition -> removing.getOrDefault(partition.name(), List.of()).contains(broker)
-                        // A move may have ended since the broker's report.
-                        || !partition.state().replicas().contains(broker))
+                .filter(partition ->
+                        removing.getOrDefault(partition.name(), List.of()).contains(broker)
+                                // A move may have ended since the broker's report.
+                                || !partition.state().replicas().contains(broker))
                 .mapToLong(partition -> DiskSpace.sizeOn(partition, broker))
                 .sum();
     }

@@ -82,9 +82,11 @@ final class DiskSpace {
         }
         reading.view().runs().stream()
                 .flatMap(run -> MoveLimits.open(run.status()))
-                .forEach(move -> reading.layout().partitionOf(move).ifPresent(partition -> move.adding().stream()
-                        .filter(id -> !partition.state().replicas().contains(id))
-                        .forEach(id -> owed.merge(id, growth(partition, id), Long::sum))));
+                .forEach(move -> reading.layout()
+                        .partitionOf(move)
+                        .ifPresent(partition -> move.adding().stream()
+                                .filter(id -> !partition.state().replicas().contains(id))
+                                .forEach(id -> owed.merge(id, growth(partition, id), Long::sum))));
     }
 
     /** Of the brokers that responded. */
@@ -142,8 +144,10 @@ final class DiskSpace {
             for (int id : now.state().replicas()) {
                 long brought = before == null ? 0 : before.copiedUntil(now, id);
                 if (brought > 0) {
-                    volumeOf(now, id).map(Volume::name).ifPresent(name ->
-                            day.forEach(hour -> hour.peaks().computeIfPresent(name, (key, peak) -> peak + brought)));
+                    volumeOf(now, id)
+                            .map(Volume::name)
+                            .ifPresent(name -> day.forEach(
+                                    hour -> hour.peaks().computeIfPresent(name, (key, peak) -> peak + brought)));
                 }
             }
         }
@@ -152,7 +156,8 @@ final class DiskSpace {
     private void notePeaks(long nanos, AutopilotSettings settings) {
         long keptNanos = settings.scaled(TrafficMeans.DAY.plus(HOUR)).toNanos();
         day.removeIf(hour -> nanos - hour.startNanos() > keptNanos);
-        if (day.isEmpty() || nanos - day.getLast().startNanos() >= settings.scaled(HOUR).toNanos()) {
+        if (day.isEmpty()
+                || nanos - day.getLast().startNanos() >= settings.scaled(HOUR).toNanos()) {
             day.add(new Hour(nanos, new HashMap<>()));
         }
         volumes().forEach(volume -> day.getLast().peaks().merge(volume.name(), volume.usedBytes(), Math::max));
@@ -160,6 +165,8 @@ final class DiskSpace {
 
     private long peak(Volume volume) {
         String name = volume.name();
-        return day.stream().mapToLong(hour -> hour.peaks().getOrDefault(name, 0L)).reduce(0, Math::max);
+        return day.stream()
+                .mapToLong(hour -> hour.peaks().getOrDefault(name, 0L))
+                .reduce(0, Math::max);
     }
 }

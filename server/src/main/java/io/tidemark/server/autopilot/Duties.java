@@ -117,7 +117,10 @@ final class Duties {
         follow(view);
         return Stream.of(Duty.values())
                 .map(duty -> new DutyReport(duty, adviceOf(duty), view)
-                        .status(runsOf(duty), delay(duty, view), lastingRefusal(duty).map(Refusal::reason)))
+                        .status(
+                                runsOf(duty),
+                                delay(duty, view),
+                                lastingRefusal(duty).map(Refusal::reason)))
                 .map(status -> unable.getOrDefault(status.duty(), status))
                 .toList();
     }
@@ -187,12 +190,15 @@ final class Duties {
                 "their reason has ended, or a broker of their target is gone or too full"));
         if (run.duty() != Duty.REBUILD && DutyReport.holdOf(Duty.REBUILD, view).isEmpty()) {
             cancels.add(run.cancel(
-                    each -> !Collections.disjoint(each.move().from(), view.gone()), "a rebuild needs their partitions"));
+                    each -> !Collections.disjoint(each.move().from(), view.gone()),
+                    "a rebuild needs their partitions"));
         }
         if (!run.status().window().equals(windowOf(run.duty(), view))) {
             cancels.add(run.cancel(each -> true, "autopilot.window has changed"));
         }
-        if (run.isStalled() && planner.replansBlockedMoves() && DutyReport.holdOf(run.duty(), view).isEmpty()) {
+        if (run.isStalled()
+                && planner.replansBlockedMoves()
+                && DutyReport.holdOf(run.duty(), view).isEmpty()) {
             cancels.add(run.cancel(
                     each -> each.step() == Step.BLOCKED || each.step() == Step.QUEUED,
                     "they make no progress, and are planned again"));
@@ -207,7 +213,9 @@ final class Duties {
                 && DutyReport.holdOf(duty, view).isEmpty()
                 && delay(duty, view).isEmpty()
                 && runsOf(duty).size() < MAX_OPEN_OF_A_DUTY
-                && lastingRefusal(duty).filter(last -> nanos - last.nanos() < settleNanos).isEmpty();
+                && lastingRefusal(duty)
+                        .filter(last -> nanos - last.nanos() < settleNanos)
+                        .isEmpty();
     }
 
     /** What the duty waits for, apart from holds. */
@@ -232,21 +240,31 @@ final class Duties {
     private List<Command> makeWayOrStart(Duty duty, Reading reading) {
         // A duty that will probably be refused again must not keep cancelling the others.
         List<Command> cancels = open.values().stream()
-                .filter(run -> run.duty().compareTo(duty) > 0 && lastingRefusal(duty).isEmpty())
+                .filter(run ->
+                        run.duty().compareTo(duty) > 0 && lastingRefusal(duty).isEmpty())
                 .flatMap(run -> run.cancel(move -> true, "the duty " + DutyReport.word(duty) + " goes first").stream())
                 .toList();
         if (!cancels.isEmpty()) {
             return cancels;
         }
         AutopilotView view = reading.view();
-        List<PartitionMove> moves = movesOf(duty).stream().limit(MAX_MOVES).map(Plan.Move::move).toList();
-        int batch = Math.max(Planners.MOVES_PER_BROKER, 2 * reading.layout().brokers().size());
+        List<PartitionMove> moves =
+                movesOf(duty).stream().limit(MAX_MOVES).map(Plan.Move::move).toList();
+        int batch = Math.max(
+                Planners.MOVES_PER_BROKER, 2 * reading.layout().brokers().size());
         long rate = view.settings().throttleBytesPerSecond()
                 + inflow.applyAsLong(moves.subList(0, Math.min(batch, moves.size())));
         return List.of(new Command.Start(
                 duty,
                 adviceOf(duty).reason(),
-                new ReassignmentSpec(nextId(duty, view), OWNER, rate, batch, Planners.MOVES_PER_BROKER, windowOf(duty, view), moves)));
+                new ReassignmentSpec(
+                        nextId(duty, view),
+                        OWNER,
+                        rate,
+                        batch,
+                        Planners.MOVES_PER_BROKER,
+                        windowOf(duty, view),
+                        moves)));
     }
 
     /** Counts on from the ids that the controller remembers. */
@@ -268,7 +286,10 @@ final class Duties {
     private static Advice remainder(Advice taken) {
         Plan plan = taken.plan();
         List<Plan.Move> left = plan.moves().stream().skip(MAX_MOVES).toList();
-        return new Advice(new Plan(plan.clusterId(), left, plan.unsatisfiable(), plan.deferred()), taken.reason(), taken.remedy());
+        return new Advice(
+                new Plan(plan.clusterId(), left, plan.unsatisfiable(), plan.deferred()),
+                taken.reason(),
+                taken.remedy());
     }
 
     private Optional<Refusal> lastingRefusal(Duty duty) {

@@ -32,23 +32,33 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
      * @param refusal why the controller keeps refusing to start one
      */
     DutyStatus status(List<OpenRun> runs, Optional<String> delay, Optional<String> refusal) {
-        Optional<OpenRun> shown = runs.stream().filter(OpenRun::isStalled).findFirst().or(() -> runs.stream().findFirst());
+        Optional<OpenRun> shown = runs.stream()
+                .filter(OpenRun::isStalled)
+                .findFirst()
+                .or(() -> runs.stream().findFirst());
         Standing standing = shown.map(this::ofRun).orElseGet(() -> ofAdvice(delay, refusal.isPresent()));
         String cause = shown.map(OpenRun::reason).orElse(advice.reason());
-        List<ReassignmentStatus.Move> open = runs.stream().flatMap(run -> OpenRun.openMoves(run.status())).toList();
+        List<ReassignmentStatus.Move> open =
+                runs.stream().flatMap(run -> OpenRun.openMoves(run.status())).toList();
         Stream<String> blocked = open.stream()
                 .filter(each -> each.step() == Step.BLOCKED)
                 .map(each -> obstacle(each.move().partition(), each.reason()));
-        Stream<String> unplaced = advice.plan().unsatisfiable().stream().map(each -> obstacle(each.partition(), each.reason()));
-        long all = open.stream().filter(each -> each.step() == Step.BLOCKED).count() + advice.plan().unsatisfiable().size();
+        Stream<String> unplaced =
+                advice.plan().unsatisfiable().stream().map(each -> obstacle(each.partition(), each.reason()));
+        long all = open.stream().filter(each -> each.step() == Step.BLOCKED).count()
+                + advice.plan().unsatisfiable().size();
         String more = all > MAX_OBSTACLES ? all + " obstacles, of which the first are listed" : "";
         return new DutyStatus(
                 duty,
                 standing.state(),
-                Stream.of(cause, standing.detail(), more).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")),
+                Stream.of(cause, standing.detail(), more)
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; ")),
                 standing.remedy(),
                 runs.isEmpty() ? advice.plan().moves().size() : open.size(),
-                Stream.concat(refusal.map(why -> "the controller says: " + why).stream(), Stream.concat(blocked, unplaced))
+                Stream.concat(
+                                refusal.map(why -> "the controller says: " + why).stream(),
+                                Stream.concat(blocked, unplaced))
                         .limit(MAX_OBSTACLES)
                         .toList());
     }
@@ -61,10 +71,13 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
         ReassignmentStatus status = run.status();
         String name = "reassignment " + status.id();
         if (OpenRun.isPaused(status)) {
-            return new Standing(State.HELD, "an operator has paused " + name, "tidemark reassign resume " + status.id());
+            return new Standing(
+                    State.HELD, "an operator has paused " + name, "tidemark reassign resume " + status.id());
         }
         if (status.state() == ReassignmentStatus.State.WAITING) {
-            String window = status.window().isAlways() ? "" : " for autopilot.window, " + status.window().text() + " UTC";
+            String window = status.window().isAlways()
+                    ? ""
+                    : " for autopilot.window, " + status.window().text() + " UTC";
             return held().orElseGet(() -> new Standing(State.HELD, name + " waits" + window, ""));
         }
         return run.isStalled()
@@ -81,7 +94,9 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
         }
         if (!view.settings().mode().runs(duty)) {
             return new Standing(
-                    State.ADVISED, "", "tidemark config set cluster autopilot.mode=" + word(duty.isRepair() ? Mode.REPAIR : Mode.ON));
+                    State.ADVISED,
+                    "",
+                    "tidemark config set cluster autopilot.mode=" + word(duty.isRepair() ? Mode.REPAIR : Mode.ON));
         }
         return held().orElseGet(() -> isRefused
                 ? new Standing(State.STUCK, "the controller refuses its moves", "")

@@ -46,7 +46,9 @@ final class FillPlanner implements DutyPlanner {
                         move.adding().forEach(id -> counts.computeIfPresent(id, (key, count) -> count + 1));
                         move.removing().forEach(id -> counts.computeIfPresent(id, (key, count) -> count - 1));
                     });
-            return new Counts(counts, counts.values().stream().mapToInt(count -> count).average().orElse(0));
+            return new Counts(
+                    counts,
+                    counts.values().stream().mapToInt(count -> count).average().orElse(0));
         }
 
         int on(int broker) {
@@ -72,13 +74,15 @@ final class FillPlanner implements DutyPlanner {
     @Override
     public Advice advise(Reading reading) {
         Counts counts = Counts.of(reading);
-        counts.byBroker().keySet().stream().filter(id -> counts.isBelow(id, FEW)).forEach(filling::add);
+        counts.byBroker().keySet().stream()
+                .filter(id -> counts.isBelow(id, FEW))
+                .forEach(filling::add);
         filling.removeIf(id -> !reading.layout().brokers().containsKey(id) || !counts.isBelow(id, ENOUGH));
         Set<Integer> due = new TreeSet<>(filling);
         due.retainAll(counts.byBroker().keySet());
         List<String> findings = due.stream()
-                .map(id -> "broker " + id + " has " + AdviceParts.count(counts.on(id), "replica") + " against a mean of "
-                        + String.format(Locale.ROOT, "%.1f", counts.mean()))
+                .map(id -> "broker " + id + " has " + AdviceParts.count(counts.on(id), "replica")
+                        + " against a mean of " + String.format(Locale.ROOT, "%.1f", counts.mean()))
                 .toList();
         // A plan would not count the replicas that queued moves bring.
         reading.view().runs().stream()
@@ -100,7 +104,9 @@ final class FillPlanner implements DutyPlanner {
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
         Counts counts = Counts.of(reading);
         // Without one broker's report the mean is another.
-        boolean complete = reading.reports().keySet().containsAll(reading.layout().brokers().keySet());
+        boolean complete = reading.reports()
+                .keySet()
+                .containsAll(reading.layout().brokers().keySet());
         return limits.obsolete(
                 reading,
                 duty(),

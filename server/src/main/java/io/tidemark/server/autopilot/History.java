@@ -42,7 +42,10 @@ record History(List<Entry> entries) {
     }
 
     List<Verdict> inForce() {
-        return entries.stream().filter(entry -> entry.endedAtMs().isEmpty()).map(Entry::verdict).toList();
+        return entries.stream()
+                .filter(entry -> entry.endedAtMs().isEmpty())
+                .map(Entry::verdict)
+                .toList();
     }
 
     /** The verdicts together with {@code others}, the newest first. */
@@ -58,7 +61,9 @@ record History(List<Entry> entries) {
                         .map(duty -> new Decision(
                                 run.status().acceptedAtMs(),
                                 // An older controller does not record the end.
-                                run.status().state().hasEnded() ? Math.max(run.endedAtMs(), run.status().acceptedAtMs()) : 0,
+                                run.status().state().hasEnded()
+                                        ? Math.max(run.endedAtMs(), run.status().acceptedAtMs())
+                                        : 0,
                                 DutyReport.word(duty),
                                 run.status().id(),
                                 run.reason(),
@@ -77,9 +82,13 @@ record History(List<Entry> entries) {
     }
 
     private static String outcome(ReassignmentStatus status) {
-        long done = status.moves().stream().filter(move -> move.step() == Step.DONE).count();
-        long cancelled = status.moves().stream().filter(move -> move.step() == Step.CANCELLED).count();
-        return done + " of " + status.moves().size() + " moves done" + (cancelled == 0 ? "" : ", " + cancelled + " cancelled");
+        long done =
+                status.moves().stream().filter(move -> move.step() == Step.DONE).count();
+        long cancelled = status.moves().stream()
+                .filter(move -> move.step() == Step.CANCELLED)
+                .count();
+        return done + " of " + status.moves().size() + " moves done"
+                + (cancelled == 0 ? "" : ", " + cancelled + " cancelled");
     }
 
     private static Decision ofVerdict(Entry entry) {

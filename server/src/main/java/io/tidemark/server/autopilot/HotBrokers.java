@@ -36,11 +36,14 @@ final class HotBrokers {
     DutyPlanner.Advice advise(Reading reading, Traffic traffic, Function<Set<Integer>, Plan> step) {
         AutopilotSettings settings = reading.view().settings();
         Rate limit = traffic.hot();
-        List<Integer> hot = traffic.brokers().keySet().stream().filter(id -> traffic.of(id).isAbove(limit)).toList();
+        List<Integer> hot = traffic.brokers().keySet().stream()
+                .filter(id -> traffic.of(id).isAbove(limit))
+                .toList();
         streaks.update(hot, reading.nanos());
         if (!means.coversADay()) {
             String day = AdviceParts.time(settings.scaled(TrafficMeans.DAY));
-            return AdviceParts.watching(reading, describe(hot, traffic, ", but traffic is measured for " + day + " first"));
+            return AdviceParts.watching(
+                    reading, describe(hot, traffic, ", but traffic is measured for " + day + " first"));
         }
         Duration wait = settings.scaled(patience);
         double even = traffic.even().recent();
@@ -51,20 +54,24 @@ final class HotBrokers {
         }
         Plan plan = step.apply(due);
         return AdviceParts.of(
-                plan, describe(due, traffic, plan.moves().isEmpty() ? ", but no move that is allowed now would help" : ""), "");
+                plan,
+                describe(due, traffic, plan.moves().isEmpty() ? ", but no move that is allowed now would help" : ""),
+                "");
     }
 
     /** Whether none of the brokers is above the day's mean any more. A new controller cannot tell. */
     boolean haveCooled(Traffic traffic, Stream<Integer> brokers) {
         double mean = traffic.mean().daily();
         return means.coversADay()
-                && brokers.allMatch(id -> traffic.brokers().containsKey(id) && traffic.of(id).daily() <= mean);
+                && brokers.allMatch(id ->
+                        traffic.brokers().containsKey(id) && traffic.of(id).daily() <= mean);
     }
 
     private List<String> describe(Collection<Integer> brokers, Traffic traffic, String ending) {
         Rate mean = traffic.mean();
         return brokers.stream()
-                .map(id -> "broker " + id + " " + verb + " " + AdviceParts.rate(traffic.of(id).recent())
+                .map(id -> "broker " + id + " " + verb + " "
+                        + AdviceParts.rate(traffic.of(id).recent())
                         + " against a mean of " + AdviceParts.rate(mean.recent()) + " (in the long run "
                         + AdviceParts.rate(traffic.of(id).daily()) + " against " + AdviceParts.rate(mean.daily()) + ")"
                         + ending)

@@ -59,7 +59,9 @@ final class Journal {
 
     /** A verdict that is only advice changes nothing, and is not recorded. */
     void onVerdicts(List<Verdict> before, List<Verdict> now) {
-        History.missingFrom(now, before).stream().filter(Verdict::demoted).forEach(ended -> audit("EndDemotion", ended));
+        History.missingFrom(now, before).stream()
+                .filter(Verdict::demoted)
+                .forEach(ended -> audit("EndDemotion", ended));
         History.missingFrom(before, now).stream().filter(Verdict::demoted).forEach(begun -> {
             count(begun.kind(), 1);
             audit("DemoteBroker", begun);
@@ -76,7 +78,8 @@ final class Journal {
 
     private void count(Enum<?> action, int decisions) {
         Counter.builder("tidemark.autopilot.decisions")
-                .description("reassignments and demotions that the autopilot began while this broker was the controller")
+                .description(
+                        "reassignments and demotions that the autopilot began while this broker was the controller")
                 .tag("action", DutyReport.word(action))
                 .register(registry)
                 .increment(decisions);

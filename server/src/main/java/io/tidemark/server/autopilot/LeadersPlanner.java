@@ -27,12 +27,14 @@ final class LeadersPlanner implements DutyPlanner {
 
     @Override
     public Advice advise(Reading reading) {
-        return hot.advise(reading, means.sent(), due -> limits.steps(reading, duty()).shedLeaders(due, means.sent()));
+        return hot.advise(
+                reading, means.sent(), due -> limits.steps(reading, duty()).shedLeaders(due, means.sent()));
     }
 
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
-        boolean cooled = hot.haveCooled(means.sent(), MoveLimits.open(running).map(move -> move.from().get(0)));
+        boolean cooled = hot.haveCooled(
+                means.sent(), MoveLimits.open(running).map(move -> move.from().get(0)));
         return limits.obsolete(reading, duty(), running, (move, partition) -> cooled);
     }
 }

@@ -27,13 +27,16 @@ final class LoadPlanner implements DutyPlanner {
 
     @Override
     public Advice advise(Reading reading) {
-        return hot.advise(reading, means.received(), due -> limits.steps(reading, duty()).shedLoad(due, means.sent(), means.received()));
+        return hot.advise(
+                reading,
+                means.received(),
+                due -> limits.steps(reading, duty()).shedLoad(due, means.sent(), means.received()));
     }
 
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
-        boolean cooled = hot.haveCooled(means.received(), MoveLimits.open(running)
-                .flatMap(move -> move.removing().stream()));
+        boolean cooled =
+                hot.haveCooled(means.received(), MoveLimits.open(running).flatMap(move -> move.removing().stream()));
         return limits.obsolete(reading, duty(), running, (move, partition) -> cooled);
     }
 }

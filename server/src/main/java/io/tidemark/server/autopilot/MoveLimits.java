@@ -39,13 +39,16 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
 
     /** Whether a replica in sync has reported its size. */
     static boolean isMeasured(ClusterLayout.Partition partition) {
-        return !Collections.disjoint(partition.copies().keySet(), partition.state().isr());
+        return !Collections.disjoint(
+                partition.copies().keySet(), partition.state().isr());
     }
 
     /** The planner's steps within the duty's limits. */
     Steps steps(Reading reading, Duty duty) {
         ClusterLayout layout = new ClusterLayout(
-                reading.layout().clusterId(), receivers(reading, duty), reading.layout().partitions());
+                reading.layout().clusterId(),
+                receivers(reading, duty),
+                reading.layout().partitions());
         PlacementRules placement =
                 new PlacementRules(DiskSpace.limitPercent(duty, reading.view().settings()), Collections.emptySet());
         return new Planner(layout, placement, topic -> true)
@@ -102,11 +105,13 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
                 && !rests.keepsFrom(duty, partition.name())
                 // A move ends with its first replica leading, so it would shift traffic that the plan has not counted.
                 && (duty == Duty.FILL
-                        || !(partition.state().isNotPreferred() || TopicNames.isInternal(partition.name().topic())));
+                        || !(partition.state().isNotPreferred()
+                                || TopicNames.isInternal(partition.name().topic())));
     }
 
     private static boolean isPinned(Reading reading, Duty duty, ClusterLayout.Partition partition) {
-        return duty != Duty.REBUILD && reading.pinned().contains(partition.name().topic());
+        return duty != Duty.REBUILD
+                && reading.pinned().contains(partition.name().topic());
     }
 
     private boolean cannotEnd(Reading reading, Duty duty, PartitionMove move) {
@@ -117,10 +122,11 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
         if (duty == Duty.REBUILD) {
             return move.adding().stream().anyMatch(gone) || move.from().stream().allMatch(gone);
         }
-        Predicate<Integer> downAndDrained =
-                id -> !reading.layout().brokers().containsKey(id) && !reading.view().down().containsKey(id);
+        Predicate<Integer> downAndDrained = id -> !reading.layout().brokers().containsKey(id)
+                && !reading.view().down().containsKey(id);
         // A gone broker of the origin makes it the rebuild's partition.
-        return move.to().stream().anyMatch(gone.or(downAndDrained)) || move.from().stream().anyMatch(gone);
+        return move.to().stream().anyMatch(gone.or(downAndDrained))
+                || move.from().stream().anyMatch(gone);
     }
 
     /** A move that waits for a hold or the window would keep its partition from leaving a full disk. */
@@ -130,12 +136,15 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
                 && running.state() == ReassignmentStatus.State.WAITING
                 && partition.state().replicas().stream()
                         .flatMap(id -> disks.volumeOf(partition, id).stream())
-                        .anyMatch(volume -> volume.bytesAbove(reading.view().settings().diskPercent()) > 0);
+                        .anyMatch(volume ->
+                                volume.bytesAbove(reading.view().settings().diskPercent()) > 0);
     }
 
     private SortedMap<Integer, ClusterLayout.Broker> receivers(Reading reading, Duty duty) {
-        SortedMap<Integer, ClusterLayout.Broker> brokers = new TreeMap<>(reading.layout().brokers());
-        brokers.replaceAll((id, broker) -> disks.asReceiver(broker, duty, reading.view().settings()));
+        SortedMap<Integer, ClusterLayout.Broker> brokers =
+                new TreeMap<>(reading.layout().brokers());
+        brokers.replaceAll(
+                (id, broker) -> disks.asReceiver(broker, duty, reading.view().settings()));
         return brokers;
     }
 }

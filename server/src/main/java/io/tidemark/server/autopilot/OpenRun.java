@@ -68,7 +68,10 @@ final class OpenRun {
     void measure(Reading reading) {
         List<Move> open = openMoves(status()).toList();
         Progress now = new Progress(
-                open.size(), open.stream().mapToLong(each -> copied(reading.layout(), each.move())).sum());
+                open.size(),
+                open.stream()
+                        .mapToLong(each -> copied(reading.layout(), each.move()))
+                        .sum());
         if (!now.equals(progress) || status().state() == State.WAITING || isPaused(status())) {
             progress = now;
             progressNanos = reading.nanos();
@@ -81,10 +84,14 @@ final class OpenRun {
 
     /** Empty if no move is selected that was not cancelled before. */
     Optional<Command> cancel(Predicate<Move> selected, String reason) {
-        List<TopicPartition> partitions =
-                uncancelled().filter(selected).map(each -> each.move().partition()).toList();
+        List<TopicPartition> partitions = uncancelled()
+                .filter(selected)
+                .map(each -> each.move().partition())
+                .toList();
         cancelled.addAll(partitions);
-        return partitions.isEmpty() ? Optional.empty() : Optional.of(new Command.Cancel(status().id(), partitions, reason));
+        return partitions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Command.Cancel(status().id(), partitions, reason));
     }
 
     void onRefused(Command.Cancel cancel) {
@@ -117,7 +124,8 @@ final class OpenRun {
     }
 
     private Stream<Move> uncancelled() {
-        return openMoves(status()).filter(each -> !cancelled.contains(each.move().partition()));
+        return openMoves(status())
+                .filter(each -> !cancelled.contains(each.move().partition()));
     }
 
     /** A move is also blocked while a replica that stays is down, but its new replica copies all the same. */
@@ -129,7 +137,8 @@ final class OpenRun {
                 .map(ClusterLayout.Partition::state)
                 .filter(state -> !state.isOffline()
                         && state.adding().stream()
-                                .anyMatch(id -> layout.brokers().containsKey(id) && !state.isr().contains(id)))
+                                .anyMatch(id -> layout.brokers().containsKey(id)
+                                        && !state.isr().contains(id)))
                 .isPresent();
     }
 

@@ -45,7 +45,8 @@ final class Planners {
     /** Called once for each reading, before any planner gets it. */
     void observe(Reading reading) {
         last = reading;
-        Map<TopicPartition, ClusterLayout.Partition> partitions = reading.layout().partitions();
+        Map<TopicPartition, ClusterLayout.Partition> partitions =
+                reading.layout().partitions();
         earlier.entrySet().removeIf(each -> !each.getValue().isOf(partitions.get(each.getKey())));
         traffic.observe(reading, earlier);
         disks.observe(reading, earlier);
@@ -60,6 +61,7 @@ final class Planners {
 
     /** The bytes per second that the busiest broker must copy just to keep up with producers; 0 until there are two readings. */
     long inflow(List<PartitionMove> moves) {
-        return limits.steps(Objects.requireNonNull(last, "no reading"), Duty.REBUILD).inflow(moves, MOVES_PER_BROKER, traffic::inflow);
+        return limits.steps(Objects.requireNonNull(last, "no reading"), Duty.REBUILD)
+                .inflow(moves, MOVES_PER_BROKER, traffic::inflow);
     }
 }

@@ -27,8 +27,10 @@ record RebuildPlanner(MoveLimits limits) implements DutyPlanner {
         AutopilotView view = reading.view();
         SortedMap<Integer, Integer> held = new TreeMap<>();
         if (!view.down().isEmpty() || !view.gone().isEmpty()) {
-            reading.layout().partitions().values().forEach(partition -> partition.state().replicas()
-                    .forEach(id -> held.merge(id, 1, Integer::sum)));
+            reading.layout()
+                    .partitions()
+                    .values()
+                    .forEach(partition -> partition.state().replicas().forEach(id -> held.merge(id, 1, Integer::sum)));
         }
         String limit = AdviceParts.time(view.settings().gone());
         List<String> gone = new ArrayList<>();
@@ -39,7 +41,8 @@ record RebuildPlanner(MoveLimits limits) implements DutyPlanner {
                 gone.add("broker " + id + " has been down for over " + limit + " and holds "
                         + AdviceParts.count(replicas, "replica"));
             } else if (time != null) {
-                down.add("broker " + id + " has been down for " + AdviceParts.time(time) + " and is rebuilt after " + limit);
+                down.add("broker " + id + " has been down for " + AdviceParts.time(time) + " and is rebuilt after "
+                        + limit);
             }
         });
         if (gone.isEmpty()) {
@@ -47,7 +50,10 @@ record RebuildPlanner(MoveLimits limits) implements DutyPlanner {
         }
         Plan plan = limits.steps(reading, duty()).rebuild(view.gone());
         return AdviceParts.of(
-                AdviceParts.withProblems(plan, Stream.concat(plan.unsatisfiable().stream(), leftOut(reading)).toList()),
+                AdviceParts.withProblems(
+                        plan,
+                        Stream.concat(plan.unsatisfiable().stream(), leftOut(reading))
+                                .toList()),
                 gone,
                 "start the broker again, add a broker, or remove the obstacles that are listed");
     }
@@ -55,11 +61,15 @@ record RebuildPlanner(MoveLimits limits) implements DutyPlanner {
     /** A new controller counts times afresh, so only a broker's return ends the reason. */
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
-        return limits.obsolete(reading, duty(), running, (move, partition) -> move.removing().stream()
-                .allMatch(id -> !reading.view().down().containsKey(id)
-                        && reading.layout().brokers().containsKey(id)
-                        // A broker that keeps crashing must not discard the copy at each start.
-                        && partition.state().isr().contains(id)));
+        return limits.obsolete(
+                reading,
+                duty(),
+                running,
+                (move, partition) -> move.removing().stream()
+                        .allMatch(id -> !reading.view().down().containsKey(id)
+                                && reading.layout().brokers().containsKey(id)
+                                // A broker that keeps crashing must not discard the copy at each start.
+                                && partition.state().isr().contains(id)));
     }
 
     @Override
@@ -78,10 +88,11 @@ record RebuildPlanner(MoveLimits limits) implements DutyPlanner {
                                 move.partition(),
                                 "reassignment " + run.status().id() + " waits for a broker that is gone; cancel it")));
         Stream<Plan.Problem> unmeasured = reading.layout().partitions().values().stream()
-                .filter(partition -> !Collections.disjoint(gone, partition.state().replicas())
-                        && partition.movedBy().isEmpty()
-                        && !partition.state().isOffline()
-                        && !MoveLimits.isMeasured(partition))
+                .filter(partition ->
+                        !Collections.disjoint(gone, partition.state().replicas())
+                                && partition.movedBy().isEmpty()
+                                && !partition.state().isOffline()
+                                && !MoveLimits.isMeasured(partition))
                 .map(partition -> new Plan.Problem(partition.name(), "no replica in sync has reported its size"));
         return Stream.concat(taken, unmeasured);
     }

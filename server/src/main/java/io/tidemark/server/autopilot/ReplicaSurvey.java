@@ -43,12 +43,15 @@ final class ReplicaSurvey {
         while (calls < MAX_CALLS && !waiting.isEmpty()) {
             BrokerRegistration broker = waiting.remove();
             calls++;
-            call.accept(broker, response -> loop.execute(() -> {
-                // Another broker may have taken over the address.
-                response.filter(report -> report.brokerId() == broker.id()).ifPresent(report -> reports.put(broker.id(), report));
-                calls--;
-                advance();
-            }));
+            call.accept(
+                    broker,
+                    response -> loop.execute(() -> {
+                        // Another broker may have taken over the address.
+                        response.filter(report -> report.brokerId() == broker.id())
+                                .ifPresent(report -> reports.put(broker.id(), report));
+                        calls--;
+                        advance();
+                    }));
         }
         if (calls == 0) {
             done.accept(reports);

@@ -45,7 +45,10 @@ final class Rests {
                 ageMs = isFirst ? Math.max(0, reading.wallMs() - Math.max(run.endedAtMs(), id.acceptedAtMs())) : 0;
             }
             if (!ended.contains(id) && ageMs < rest.toMillis()) {
-                note(run, reading.layout(), reading.nanos() - Duration.ofMillis(ageMs).toNanos());
+                note(
+                        run,
+                        reading.layout(),
+                        reading.nanos() - Duration.ofMillis(ageMs).toNanos());
                 run.status().moves().forEach(move -> explained.add(move.move().partition()));
             }
         }
@@ -65,7 +68,8 @@ final class Rests {
                 .filter(duty -> duty == Duty.REBUILD || duty == Duty.RACKS || duty == Duty.FILL)
                 .isPresent();
         for (ReassignmentStatus.Move move : run.status().moves()) {
-            if (move.step() == ReassignmentStatus.Step.DONE && layout.partitionOf(move.move()).isPresent()) {
+            if (move.step() == ReassignmentStatus.Step.DONE
+                    && layout.partitionOf(move.move()).isPresent()) {
                 moved.merge(move.move().partition(), nanos, Math::max);
                 if (!anywhere) {
                     placed.merge(move.move().partition(), nanos, Math::max);

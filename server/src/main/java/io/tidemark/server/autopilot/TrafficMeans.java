@@ -83,14 +83,17 @@ final class TrafficMeans {
     /** The bytes per second that a copy of the partition must keep up with. */
     long inflow(ClusterLayout.Partition partition) {
         Flow flow = flows.get(partition.name());
-        return flow == null ? 0 : Math.round(Math.max(flow.lastAppended, flow.appended.rate().recent()));
+        return flow == null
+                ? 0
+                : Math.round(Math.max(flow.lastAppended, flow.appended.rate().recent()));
     }
 
     private Interval advance(long nanos, AutopilotSettings settings) {
         long counted = Math.min(nanos, settings.scaled(LONGEST_GAP).toNanos());
         observedNanos += counted;
         double from = observedSlots;
-        observedSlots += (double) counted * RateMeans.SLOTS / settings.scaled(DAY).toNanos();
+        observedSlots +=
+                (double) counted * RateMeans.SLOTS / settings.scaled(DAY).toNanos();
         // The time before the first reading has no weight.
         double fadeNanos = (double) settings.scaled(RECENT).toNanos();
         double share = StrictMath.expm1(-counted / fadeNanos) / StrictMath.expm1(-observedNanos / fadeNanos);
@@ -173,6 +176,8 @@ final class TrafficMeans {
     private Rate sentBy(ClusterLayout.Partition partition) {
         Flow flow = flows.get(partition.name());
         int copies = partition.state().replicationFactor() - 1 + (DiskSpace.isTiered(partition) ? 1 : 0);
-        return flow == null ? Rate.ZERO : flow.read.rate().plus(flow.appended.rate().times(copies));
+        return flow == null
+                ? Rate.ZERO
+                : flow.read.rate().plus(flow.appended.rate().times(copies));
     }
 }

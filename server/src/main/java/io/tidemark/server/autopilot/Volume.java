@@ -29,7 +29,8 @@ record Volume(int broker, List<String> directories, long totalBytes, long usedBy
                         each.totalBytes() - each.usableBytes(),
                         each.deletingBytes(),
                         each.low());
-                Optional<Volume> shared = volumes.stream().filter(own::looksLike).findFirst();
+                Optional<Volume> shared =
+                        volumes.stream().filter(own::looksLike).findFirst();
                 shared.ifPresent(volumes::remove);
                 volumes.add(shared.map(first -> first.with(own)).orElse(own));
             }

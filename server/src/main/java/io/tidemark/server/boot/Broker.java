@@ -1,9 +1,9 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.Files.LockHeldException;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.BrokerFeature;
@@ -58,8 +58,10 @@ public final class Broker {
         Transport transport = (epoch, controller) -> new GrpcTransport(host, epoch, controller);
         BrokerContext context =
                 new BrokerContext(config, runtime, thread, zooKeeper.access(), transport, metadata, telemetry, health);
-        List<BrokerFeature> features =
-                List.of(new TierFeature(context), new MirrorFeature(context, Optional.of(runtime.scheduler())), new AutopilotFeature(context));
+        List<BrokerFeature> features = List.of(
+                new TierFeature(context),
+                new MirrorFeature(context, Optional.of(runtime.scheduler())),
+                new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, assembly::complete, assembly::completeExceptionally);
     }
 

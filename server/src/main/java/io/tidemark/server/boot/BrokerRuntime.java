@@ -116,7 +116,8 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
         scheduler = new SystemScheduler("tidemark-scheduler", threads.background(), failures);
         logScheduler = new SystemScheduler("tidemark-log-scheduler", threads.background(), failures);
         loops = new SystemEventLoops(platform.clock(), failures, new LoopMetrics(registry));
-        watchedLoops = vitals.watch(loops, HealthWatchdog.vitalLoops(config), name -> HealthWatchdog.isUrgent(name, config));
+        watchedLoops =
+                vitals.watch(loops, HealthWatchdog.vitalLoops(config), name -> HealthWatchdog.isUrgent(name, config));
         Files watched = vitals.watch(
                 withFaults(config.storage(), platform.disk()), config.storage().logDirectories());
         files = new MeteredFiles(new CheckedFileTimes(watched, clock), new LogMetrics(registry), platform.clock());

@@ -115,7 +115,13 @@ final class GrpcInbound implements Transport.Inbound {
     @Override
     public Transport.Listening listen(RequestLayer requests) throws StartFailure {
         quotas.enforceWith(requests.throttling()::adopt);
-        PeerServices peers = new PeerServices(host, broker, outbound.controller(), leader, lags.leader(), requests.api().admin());
+        PeerServices peers = new PeerServices(
+                host,
+                broker,
+                outbound.controller(),
+                leader,
+                lags.leader(),
+                requests.api().admin());
         try {
             Listeners listeners = new Listeners(
                     host,

@@ -86,7 +86,8 @@ final class Activity {
         public boolean isWaiting() {
             Set<Operation> pending = workers.values().stream()
                     .map(worker -> new Operation(worker, worker.appendsAt.get()))
-                    .filter(append -> append.number() == append.worker().completed.get())
+                    .filter(append ->
+                            append.number() == append.worker().completed.get())
                     .collect(Collectors.toSet());
             boolean waiting = !Collections.disjoint(pending, pendingBefore);
             if (waiting) {

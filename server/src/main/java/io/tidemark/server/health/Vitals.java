@@ -1,6 +1,5 @@
 package io.tidemark.server.health;
 
-import java.util.function.Predicate;
 import io.tidemark.coordination.broker.StallWatchdog;
 import io.tidemark.core.io.Files;
 import io.tidemark.runtime.Cancellable;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** Puts the threads and log directories that a broker needs to serve under its {@link StallWatchdog}. Thread-safe. */
 public final class Vitals {

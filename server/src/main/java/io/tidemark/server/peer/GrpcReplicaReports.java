@@ -37,7 +37,9 @@ public final class GrpcReplicaReports {
 
     private static Optional<BrokerReplicas> decode(DescribeReplicasResponse response) {
         try {
-            return AdminMapper.error(response) == ErrorCode.NONE ? Optional.of(ReplicasMapper.fromWire(response)) : Optional.empty();
+            return AdminMapper.error(response) == ErrorCode.NONE
+                    ? Optional.of(ReplicasMapper.fromWire(response))
+                    : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

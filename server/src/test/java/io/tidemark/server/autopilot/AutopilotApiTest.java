@@ -34,7 +34,9 @@ final class AutopilotApiTest {
     void shouldNameOnlyTheTopicsThatTheCallerMayDescribe() throws NotAuthorizedException {
         DutiesBench bench = new DutiesBench();
         bench.want(Duty.REBUILD, 0);
-        bench.problems.put(Duty.REBUILD, List.of(new Plan.Problem(new TopicPartition("open", 1), "a"), new Plan.Problem(DutiesBench.t(1), "b")));
+        bench.problems.put(
+                Duty.REBUILD,
+                List.of(new Plan.Problem(new TopicPartition("open", 1), "a"), new Plan.Problem(DutiesBench.t(1), "b")));
         bench.refused.add(Duty.REBUILD);
         bench.rounds(Duties.MAX_REFUSALS);
         AutopilotStatus all = new AutopilotStatus(
@@ -48,21 +50,29 @@ final class AutopilotApiTest {
 
         assertThat(describe(api, eve, true).getDuties(0).getObstaclesList()).containsExactly("open/1: a");
         assertThat(describe(api, eve, true).getPlanList()).isEmpty();
-        assertThat(AutopilotMapper.fromWire(describe(api, Caller.ANONYMOUS, true))).isEqualTo(all);
+        assertThat(AutopilotMapper.fromWire(describe(api, Caller.ANONYMOUS, true)))
+                .isEqualTo(all);
         assertThat(describe(api, Caller.ANONYMOUS, false).getPlanList()).isEmpty();
     }
 
     @Test
     void shouldSendTheCallerToTheController() throws NotAuthorizedException {
-        assertThat(AdminMapper.error(describe(new AutopilotApi(Optional::empty), Caller.ANONYMOUS, false))).isEqualTo(ErrorCode.NOT_CONTROLLER);
+        assertThat(AdminMapper.error(describe(new AutopilotApi(Optional::empty), Caller.ANONYMOUS, false)))
+                .isEqualTo(ErrorCode.NOT_CONTROLLER);
     }
 
     @SuppressWarnings("unchecked")
-    private DescribeAutopilotResponse describe(AutopilotApi api, Caller caller, boolean withPlan) throws NotAuthorizedException {
+    private DescribeAutopilotResponse describe(AutopilotApi api, Caller caller, boolean withPlan)
+            throws NotAuthorizedException {
         List<Object> responses = new ArrayList<>();
         Object responder = Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Responder.class}, (self, method, arguments) -> responses.add(arguments[0]));
-        api.describe(caller, DescribeAutopilotRequest.newBuilder().setWithPlan(withPlan).build(), (Responder<DescribeAutopilotResponse>) responder);
+                getClass().getClassLoader(),
+                new Class<?>[] {Responder.class},
+                (self, method, arguments) -> responses.add(arguments[0]));
+        api.describe(
+                caller,
+                DescribeAutopilotRequest.newBuilder().setWithPlan(withPlan).build(),
+                (Responder<DescribeAutopilotResponse>) responder);
         return (DescribeAutopilotResponse) responses.get(0);
     }
 }

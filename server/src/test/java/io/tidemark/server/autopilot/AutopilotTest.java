@@ -57,11 +57,17 @@ final class AutopilotTest {
         @Override
         public void view(Consumer<Optional<AutopilotView>> result) {
             result.accept(state.map(now -> new AutopilotView(
-                    now.controllerEpoch(), LiveConfig.autopilot(now.policy()), List.of(), new TreeMap<>(), new TreeSet<>(), List.of())));
+                    now.controllerEpoch(),
+                    LiveConfig.autopilot(now.policy()),
+                    List.of(),
+                    new TreeMap<>(),
+                    new TreeSet<>(),
+                    List.of())));
         }
 
         @Override
-        public void start(int epoch, Duty duty, String reason, ReassignmentSpec spec, Consumer<Optional<String>> refusal) {
+        public void start(
+                int epoch, Duty duty, String reason, ReassignmentSpec spec, Consumer<Optional<String>> refusal) {
             refusal.accept(Optional.empty());
         }
 
@@ -101,7 +107,9 @@ final class AutopilotTest {
         AutopilotStatus status = after(300, start(4_095));
 
         assertThat(status.readAtMs()).isZero();
-        assertThat(status.duties()).hasSize(6).allMatch(each -> each.state() == State.STUCK && each.remedy().contains("heap"));
+        assertThat(status.duties())
+                .hasSize(6)
+                .allMatch(each -> each.state() == State.STUCK && each.remedy().contains("heap"));
     }
 
     @Test
@@ -113,10 +121,13 @@ final class AutopilotTest {
 
         for (int id = 1; id <= 20; id++) {
             assertThat(calls).hasSize(Math.min(16, 21 - id));
-            calls.remove().accept(id == 1 ? Optional.empty() : Optional.of(new BrokerReplicas(20, List.of(), List.of())));
+            calls.remove()
+                    .accept(id == 1 ? Optional.empty() : Optional.of(new BrokerReplicas(20, List.of(), List.of())));
         }
 
-        assertThat(results).singleElement().satisfies(reports -> assertThat(reports).containsOnlyKeys(20));
+        assertThat(results)
+                .singleElement()
+                .satisfies(reports -> assertThat(reports).containsOnlyKeys(20));
     }
 
     @Test
@@ -149,10 +160,27 @@ final class AutopilotTest {
     private static ClusterState cluster(int epoch, String mode) {
         TopicId id = new TopicId(1, 1);
         PartitionState partition = new PartitionState(
-                id, new TopicPartition("t", 0), 1, 0, 0, List.of(1, 2), List.of(new Member(1, 5)), List.of(), 1, 1, Movement.NONE);
+                id,
+                new TopicPartition("t", 0),
+                1,
+                0,
+                0,
+                List.of(1, 2),
+                List.of(new Member(1, 5)),
+                List.of(),
+                1,
+                1,
+                Movement.NONE);
         Topic topic = new Topic(
-                "t", id, 0, 0, new TreeMap<>(Map.of(AutopilotSettings.PINNED, "true")), new TreeMap<>(Map.of(0, new VersionedState(partition, 0))));
-        BrokerPolicy policy = BrokerPolicy.NONE.withConfigs(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("autopilot.mode", mode)));
-        return ClusterState.loaded(epoch, List.of(), List.of(topic), List.of(), NextProducerIds.NONE).withPolicy(new VersionedPolicy(policy, 0));
+                "t",
+                id,
+                0,
+                0,
+                new TreeMap<>(Map.of(AutopilotSettings.PINNED, "true")),
+                new TreeMap<>(Map.of(0, new VersionedState(partition, 0))));
+        BrokerPolicy policy =
+                BrokerPolicy.NONE.withConfigs(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("autopilot.mode", mode)));
+        return ClusterState.loaded(epoch, List.of(), List.of(topic), List.of(), NextProducerIds.NONE)
+                .withPolicy(new VersionedPolicy(policy, 0));
     }
 }

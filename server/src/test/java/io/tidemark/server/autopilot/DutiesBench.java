@@ -84,8 +84,9 @@ final class DutiesBench {
 
         Run run() {
             ReassignmentSpec spec = start.spec();
-            List<ReassignmentStatus.Move> moves =
-                    spec.moves().stream().map(move -> new ReassignmentStatus.Move(move, step, "why")).toList();
+            List<ReassignmentStatus.Move> moves = spec.moves().stream()
+                    .map(move -> new ReassignmentStatus.Move(move, step, "why"))
+                    .toList();
             return new Run(
                     new ReassignmentStatus(spec.id(), spec.owner(), state, rate, 1, 0, spec.window(), atMs, 0, moves),
                     Optional.of(start.duty()),
@@ -100,7 +101,11 @@ final class DutiesBench {
         public Advice advise(Reading reading) {
             Invariant.check(!bench.broken.contains(duty), "a bug");
             return new Advice(
-                    new Plan("c", bench.wanted.getOrDefault(duty, List.of()), bench.problems.getOrDefault(duty, List.of()), 0),
+                    new Plan(
+                            "c",
+                            bench.wanted.getOrDefault(duty, List.of()),
+                            bench.problems.getOrDefault(duty, List.of()),
+                            0),
                     "cause",
                     "add a broker");
         }
@@ -117,7 +122,9 @@ final class DutiesBench {
 
     void newTerm() {
         duties = new Duties(
-                Stream.of(Duty.values()).<DutyPlanner>map(duty -> new Scripted(duty, this)).toList(),
+                Stream.of(Duty.values())
+                        .<DutyPlanner>map(duty -> new Scripted(duty, this))
+                        .toList(),
                 moves -> inflowOfAMove * moves.size(),
                 failures::add);
     }
@@ -131,7 +138,8 @@ final class DutiesBench {
         wanted.put(
                 duty,
                 IntStream.of(partitions)
-                        .mapToObj(number -> new Plan.Move(new PartitionMove(TOPIC, t(number), 0, List.of(1), List.of(2)), 1, ""))
+                        .mapToObj(number ->
+                                new Plan.Move(new PartitionMove(TOPIC, t(number), 0, List.of(1), List.of(2)), 1, ""))
                         .toList());
     }
 
@@ -141,7 +149,13 @@ final class DutiesBench {
         for (int i = 0; i < count; i++) {
             now = now.plusMinutes(1);
             copied += copiedPerRound;
-            duties.decide(new Reading(now.toNanos(), now.toMillis() + wallOffsetMs, view(), layout(), new TreeMap<>(), new TreeSet<>()))
+            duties.decide(new Reading(
+                            now.toNanos(),
+                            now.toMillis() + wallOffsetMs,
+                            view(),
+                            layout(),
+                            new TreeMap<>(),
+                            new TreeSet<>()))
                     .forEach(command -> sent.add(apply(command)));
             findings = health.after(now.toNanos(), view().settings(), duties.statuses(view()));
         }
@@ -149,13 +163,22 @@ final class DutiesBench {
     }
 
     DutyStatus status(Duty duty) {
-        return duties.statuses(view()).stream().filter(each -> each.duty() == duty).findFirst().orElseThrow();
+        return duties.statuses(view()).stream()
+                .filter(each -> each.duty() == duty)
+                .findFirst()
+                .orElseThrow();
     }
 
     AutopilotView view() {
         AutopilotSettings settings = new AutopilotSettings(
                 mode, Duration.ofMinutes(15), Duration.ofMinutes(10), 80, rate, window, Duration.ZERO, Duration.ZERO);
-        return new AutopilotView(7, settings, holds, new TreeMap<>(), gone, stored.stream().map(Stored::run).toList());
+        return new AutopilotView(
+                7,
+                settings,
+                holds,
+                new TreeMap<>(),
+                gone,
+                stored.stream().map(Stored::run).toList());
     }
 
     private String apply(Command command) {
@@ -179,8 +202,11 @@ final class DutiesBench {
     /** Only the progress of t/0 is visible. */
     private ClusterLayout layout() {
         var state = new Metadata.Partition(0, 1, 0, 0, List.of(1, 2), List.of(1), List.of(), 1, List.of(2), List.of(1));
-        var copy = new BrokerReplicas.Replica(t(0), "d", BrokerReplicas.Role.FOLLOWER, 0, 0, copied, 0, true, List.of());
+        var copy =
+                new BrokerReplicas.Replica(t(0), "d", BrokerReplicas.Role.FOLLOWER, 0, 0, copied, 0, true, List.of());
         return new ClusterLayout(
-                "c", new TreeMap<>(), new TreeMap<>(Map.of(t(0), new ClusterLayout.Partition(TOPIC, t(0), state, Map.of(2, copy), ""))));
+                "c",
+                new TreeMap<>(),
+                new TreeMap<>(Map.of(t(0), new ClusterLayout.Partition(TOPIC, t(0), state, Map.of(2, copy), ""))));
     }
 }

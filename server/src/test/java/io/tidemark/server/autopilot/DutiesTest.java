@@ -33,7 +33,13 @@ final class DutiesTest {
 
         assertThat(bench.rounds(5)).isEmpty();
         assertThat(bench.status(Duty.REBUILD))
-                .isEqualTo(new DutyStatus(Duty.REBUILD, State.ADVISED, "cause", "tidemark config set cluster autopilot.mode=repair", 1, List.of()));
+                .isEqualTo(new DutyStatus(
+                        Duty.REBUILD,
+                        State.ADVISED,
+                        "cause",
+                        "tidemark config set cluster autopilot.mode=repair",
+                        1,
+                        List.of()));
         assertThat(bench.duties.plan()).hasSize(1);
 
         bench.mode = Mode.REPAIR;
@@ -68,7 +74,9 @@ final class DutiesTest {
         assertThat(bench.rounds(60)).isEmpty();
         assertThat(bench.findings).isEmpty();
         assertThat(bench.rounds(1)).isEmpty();
-        assertThat(bench.findings).extracting(Finding::kind, Finding::subject).containsExactly(tuple(Finding.Kind.AUTOPILOT_HELD, "rebuild"));
+        assertThat(bench.findings)
+                .extracting(Finding::kind, Finding::subject)
+                .containsExactly(tuple(Finding.Kind.AUTOPILOT_HELD, "rebuild"));
         assertThat(bench.status(Duty.REBUILD).remedy()).isEqualTo("start them");
 
         bench.holds.set(0, new Hold("broker-drained", false, "", ""));
@@ -82,7 +90,10 @@ final class DutiesTest {
     @Test
     void shouldPassAStuckDutyAndWarnOnlyIfTheModeRunsIt() {
         bench.problems.put(
-                Duty.REBUILD, IntStream.range(0, 30).mapToObj(i -> new Plan.Problem(DutiesBench.t(i), "no broker")).toList());
+                Duty.REBUILD,
+                IntStream.range(0, 30)
+                        .mapToObj(i -> new Plan.Problem(DutiesBench.t(i), "no broker"))
+                        .toList());
         bench.want(Duty.DISK, 0);
 
         assertThat(bench.rounds(11)).containsExactly("start disk");
@@ -101,7 +112,9 @@ final class DutiesTest {
         bench.want(Duty.DISK, 1);
 
         assertThat(bench.rounds(2)).containsExactly("cancel [t-0]", "start disk");
-        assertThat(bench.stored).extracting(each -> each.start.id()).containsExactly("autopilot-fill-7-1", "autopilot-disk-7-2");
+        assertThat(bench.stored)
+                .extracting(each -> each.start.id())
+                .containsExactly("autopilot-fill-7-1", "autopilot-disk-7-2");
     }
 
     @Test
@@ -132,7 +145,8 @@ final class DutiesTest {
         first().step = Step.BLOCKED;
         bench.want(Duty.DISK, 1);
         assertThat(bench.rounds(100)).isEmpty();
-        assertThat(bench.status(Duty.DISK).reason()).isEqualTo("cause; it waits for reassignment autopilot-rebuild-7-1");
+        assertThat(bench.status(Duty.DISK).reason())
+                .isEqualTo("cause; it waits for reassignment autopilot-rebuild-7-1");
 
         bench.copiedPerRound = 0;
         assertThat(bench.rounds(9)).isEmpty();
@@ -198,7 +212,9 @@ final class DutiesTest {
 
         assertThat(bench.rounds(118)).isEmpty();
         assertThat(bench.rounds(1)).containsExactly("start fill");
-        assertThat(bench.stored).extracting(each -> each.start.spec().window()).containsExactly(DailyWindow.ALWAYS, bench.window);
+        assertThat(bench.stored)
+                .extracting(each -> each.start.spec().window())
+                .containsExactly(DailyWindow.ALWAYS, bench.window);
 
         bench.window = DailyWindow.parse("04:00-05:00");
         assertThat(bench.rounds(1)).containsExactly("cancel [t-0]");

@@ -19,7 +19,10 @@ final class HistoryTest {
         Decision move = new Decision(3, 4, "disk", "id", "", "");
 
         assertThat(history.merged(List.of(move)))
-                .containsExactly(new Decision(5, 0, "slow", "2", "c", "demoted"), move, new Decision(1, 5, "slow", "2", "a", "only advised"));
+                .containsExactly(
+                        new Decision(5, 0, "slow", "2", "c", "demoted"),
+                        move,
+                        new Decision(1, 5, "slow", "2", "a", "only advised"));
     }
 
     @Test
@@ -30,14 +33,18 @@ final class HistoryTest {
             history = history.with(List.of(lasting, slow(true, "")), i).with(List.of(lasting), i);
         }
 
-        assertThat(history.entries()).hasSize(51).extracting(History.Entry::atMs).startsWith(1L, 11L);
+        assertThat(history.entries())
+                .hasSize(51)
+                .extracting(History.Entry::atMs)
+                .startsWith(1L, 11L);
         assertThat(history.inForce()).containsExactly(lasting);
     }
 
     @Test
     void shouldAuditADemotionAndItsEndButNoAdvice() {
         List<String> lines = new ArrayList<>();
-        Journal journal = new Journal((event, details) -> lines.add(event.action() + " " + event.resource()), new SimpleMeterRegistry());
+        Journal journal = new Journal(
+                (event, details) -> lines.add(event.action() + " " + event.resource()), new SimpleMeterRegistry());
 
         journal.onVerdicts(List.of(), List.of(slow(false, "a")));
         journal.onVerdicts(List.of(slow(false, "a")), List.of(slow(true, "a")));

@@ -116,7 +116,8 @@ final class ModelCluster {
     List<Part> add(String topic, int count, long sizeBytes, Integer... replicas) {
         List<Part> added = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Part part = new Part(new TopicPartition(topic, topics.merge(topic, 1, Integer::sum) - 1), sizeBytes, List.of(replicas));
+            Part part = new Part(
+                    new TopicPartition(topic, topics.merge(topic, 1, Integer::sum) - 1), sizeBytes, List.of(replicas));
             added.add(part);
             byName.put(part.name, part);
         }
@@ -162,7 +163,9 @@ final class ModelCluster {
         DutyPlanner planner = planner(run.duty().orElseThrow());
         Reading reading = next();
         planner.advise(reading);
-        return planner.obsolete(reading, run.status()).stream().map(TopicPartition::toString).toList();
+        return planner.obsolete(reading, run.status()).stream()
+                .map(TopicPartition::toString)
+                .toList();
     }
 
     /** Carries out the first plan of each reading at once, without the pause between two tunings. */
@@ -193,11 +196,16 @@ final class ModelCluster {
     void moveAsOperator(List<Part> moving, Integer... target) {
         finish(
                 Optional.empty(),
-                moving.stream().map(part -> new PartitionMove(TOPIC_ID, part.name, 0, part.replicas, List.of(target))).toList());
+                moving.stream()
+                        .map(part -> new PartitionMove(TOPIC_ID, part.name, 0, part.replicas, List.of(target)))
+                        .toList());
     }
 
     DutyPlanner planner(Duty duty) {
-        return planners.all().stream().filter(each -> each.duty() == duty).findFirst().orElseThrow();
+        return planners.all().stream()
+                .filter(each -> each.duty() == duty)
+                .findFirst()
+                .orElseThrow();
     }
 
     static List<PartitionMove> moves(Plan plan) {
@@ -218,9 +226,15 @@ final class ModelCluster {
         Metadata metadata = metadata();
         SortedMap<Integer, BrokerReplicas> reports = reports();
         AutopilotView view = new AutopilotView(1, AutopilotSettings.DEFAULTS, List.of(), down, gone, List.copyOf(runs));
-        List<ReassignmentStatus> all = runs.stream().map(AutopilotView.Run::status).toList();
+        List<ReassignmentStatus> all =
+                runs.stream().map(AutopilotView.Run::status).toList();
         return () -> new Reading(
-                now.toNanos(), wallMs, view, ClusterLayout.of(metadata, List.copyOf(reports.values()), all), reports, pinned);
+                now.toNanos(),
+                wallMs,
+                view,
+                ClusterLayout.of(metadata, List.copyOf(reports.values()), all),
+                reports,
+                pinned);
     }
 
     private Reading next() {
@@ -242,7 +256,9 @@ final class ModelCluster {
     }
 
     void record(Optional<Duty> duty, List<PartitionMove> moves, State state, Step step) {
-        List<ReassignmentStatus.Move> steps = moves.stream().map(move -> new ReassignmentStatus.Move(move, step, "")).toList();
+        List<ReassignmentStatus.Move> steps = moves.stream()
+                .map(move -> new ReassignmentStatus.Move(move, step, ""))
+                .toList();
         started++;
         var status = new ReassignmentStatus("r" + started, "", state, 0, 1, 0, DailyWindow.ALWAYS, wallMs, 0, steps);
         runs.add(new AutopilotView.Run(status, duty, "", state.hasEnded() ? wallMs : 0));
@@ -257,21 +273,34 @@ final class ModelCluster {
     }
 
     private List<Integer> inSync(Part part) {
-        return part.replicas.stream().filter(id -> racks.containsKey(id) && !part.lagging.contains(id)).toList();
+        return part.replicas.stream()
+                .filter(id -> racks.containsKey(id) && !part.lagging.contains(id))
+                .toList();
     }
 
     private Metadata metadata() {
         SortedMap<Integer, Metadata.Broker> brokers = new TreeMap<>();
-        racks.forEach((id, rack) -> brokers.put(id, new Metadata.Broker(id, new Endpoint("localhost", id), null, rack)));
+        racks.forEach(
+                (id, rack) -> brokers.put(id, new Metadata.Broker(id, new Endpoint("localhost", id), null, rack)));
         SortedMap<String, Metadata.Topic> all = new TreeMap<>();
         for (Part part : parts) {
             List<Integer> isr = inSync(part);
             int number = part.name.partition();
             var state = new Metadata.Partition(
-                    number, isr.isEmpty() ? -1 : isr.get(0), part.leaderEpoch, 0, part.replicas, isr, List.of(), 1, part.adding, List.of());
+                    number,
+                    isr.isEmpty() ? -1 : isr.get(0),
+                    part.leaderEpoch,
+                    0,
+                    part.replicas,
+                    isr,
+                    List.of(),
+                    1,
+                    part.adding,
+                    List.of());
             all.computeIfAbsent(
                             part.name.topic(),
-                            name -> new Metadata.Topic(name, ErrorCode.NONE, TOPIC_ID.toString(), new TreeMap<>(), new TreeMap<>()))
+                            name -> new Metadata.Topic(
+                                    name, ErrorCode.NONE, TOPIC_ID.toString(), new TreeMap<>(), new TreeMap<>()))
                     .partitions()
                     .put(number, state);
         }
@@ -282,14 +311,18 @@ final class ModelCluster {
         Map<Integer, List<BrokerReplicas.Replica>> copies = new HashMap<>();
         for (Part part : parts) {
             List<Integer> isr = inSync(part);
-            part.replicas.forEach(id -> copies.computeIfAbsent(id, key -> new ArrayList<>()).add(copy(part, id, isr.indexOf(id))));
+            part.replicas.forEach(
+                    id -> copies.computeIfAbsent(id, key -> new ArrayList<>()).add(copy(part, id, isr.indexOf(id))));
         }
         SortedMap<Integer, BrokerReplicas> reports = new TreeMap<>();
         for (int id : racks.keySet()) {
             List<BrokerReplicas.Replica> held = copies.getOrDefault(id, List.of());
             List<BrokerReplicas.Directory> directories = new ArrayList<>();
             disksOf(id).forEach((path, disk) -> {
-                long logs = held.stream().filter(copy -> copy.directory().equals(path)).mapToLong(BrokerReplicas.Replica::sizeBytes).sum();
+                long logs = held.stream()
+                        .filter(copy -> copy.directory().equals(path))
+                        .mapToLong(BrokerReplicas.Replica::sizeBytes)
+                        .sum();
                 long free = 100 * GB - logs - disk.otherBytes - disk.deletingBytes;
                 directories.add(new BrokerReplicas.Directory(path, 100 * GB, free, disk.low, disk.deletingBytes));
             });
@@ -299,7 +332,10 @@ final class ModelCluster {
     }
 
     private static List<BrokerReplicas.FollowerLag> lags(Part part) {
-        return part.replicas.stream().skip(1).map(id -> new BrokerReplicas.FollowerLag(id, 0, 0, 0)).toList();
+        return part.replicas.stream()
+                .skip(1)
+                .map(id -> new BrokerReplicas.FollowerLag(id, 0, 0, 0))
+                .toList();
     }
 
     /** A replica that is out of sync is empty. Counters of two brokers do not compare. */

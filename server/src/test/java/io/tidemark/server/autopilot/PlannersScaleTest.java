@@ -67,7 +67,9 @@ final class PlannersScaleTest {
         long withDraft = heapWhilePlanning(cluster) - before;
         long kept = heapBytes() - before;
 
-        System.out.printf("heap: %d MB between readings, %d MB with one, %d MB while planning%n", kept / MB, withReading / MB, withDraft / MB);
+        System.out.printf(
+                "heap: %d MB between readings, %d MB with one, %d MB while planning%n",
+                kept / MB, withReading / MB, withDraft / MB);
         assertThat(kept / cluster.parts.size()).isLessThan(600);
         assertThat(withDraft / cluster.parts.size()).isBetween(1L, 2_000L);
     }
@@ -77,13 +79,16 @@ final class PlannersScaleTest {
         Reading reading = cluster.survey().get();
         // The draft is complete when a step asks for a rate the second time.
         int[] asked = {0};
-        var sent = new Traffic(new TreeMap<>(Map.of(1, new Rate(9, 9), 2, Rate.ZERO)), partition -> {
-            asked[0]++;
-            if (asked[0] == cluster.parts.size() + 1) {
-                withDraft[0] = heapBytes();
-            }
-            return Rate.ZERO;
-        }, 0);
+        var sent = new Traffic(
+                new TreeMap<>(Map.of(1, new Rate(9, 9), 2, Rate.ZERO)),
+                partition -> {
+                    asked[0]++;
+                    if (asked[0] == cluster.parts.size() + 1) {
+                        withDraft[0] = heapBytes();
+                    }
+                    return Rate.ZERO;
+                },
+                0);
         new Planner(reading.layout(), new PlacementRules(90, Set.of()), topic -> true)
                 .steps(new Steps.Scope(partition -> true, partition -> 0))
                 .shedLeaders(Set.of(1), sent);

@@ -39,7 +39,8 @@ final class RepairPlannersTest {
         cluster.stop(3);
 
         assertThat(cluster.run(1)).isEmpty();
-        assertThat(cluster.advise(Duty.REBUILD).reason()).isEqualTo("broker 3 has been down for 5 min and is rebuilt after 15 min");
+        assertThat(cluster.advise(Duty.REBUILD).reason())
+                .isEqualTo("broker 3 has been down for 5 min and is rebuilt after 15 min");
     }
 
     // Cruise Control #1423: one topic that could not be fixed blocked all.
@@ -86,7 +87,8 @@ final class RepairPlannersTest {
         cluster.lose(3);
 
         assertThat(lines(cluster.start(Duty.REBUILD, State.RUNNING)))
-                .containsExactly("t-0 [1, 4, 3]", "t-0: all usable brokers have it already, so none can replace broker 3");
+                .containsExactly(
+                        "t-0 [1, 4, 3]", "t-0: all usable brokers have it already, so none can replace broker 3");
         assertThat(cluster.obsolete()).isEmpty();
     }
 
@@ -164,7 +166,8 @@ final class RepairPlannersTest {
     @Test
     void shouldEndAReliefAtItsGoalAlthoughNoFileIsFreed() {
         ModelCluster cluster = withFullDisk();
-        assertThat(cluster.advise(Duty.DISK).reason()).isEqualTo("/a of broker 1 is 85 % full and is relieved if that lasts for 10 min");
+        assertThat(cluster.advise(Duty.DISK).reason())
+                .isEqualTo("/a of broker 1 is 85 % full and is relieved if that lasts for 10 min");
 
         assertThat(cluster.run(2)).hasSize(10).allMatch(moved -> moved.duty() == Duty.DISK);
         cluster.planners = new Planners(SafetyRules.ALL);

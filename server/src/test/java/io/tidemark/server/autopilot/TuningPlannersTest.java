@@ -33,10 +33,13 @@ final class TuningPlannersTest {
         cluster.spread("single", 24, 9 * MB, 1);
         cluster.join("");
 
-        assertThat(cluster.run(1)).hasSize(51).allMatch(moved -> moved.move().adding().equals(List.of(4)));
+        assertThat(cluster.run(1))
+                .hasSize(51)
+                .allMatch(moved -> moved.move().adding().equals(List.of(4)));
 
         for (int broker = 1; broker <= 4; broker++) {
-            assertThat(cluster.on(broker).collect(Collectors.groupingBy(part -> part.name.topic(), Collectors.counting())))
+            assertThat(cluster.on(broker)
+                            .collect(Collectors.groupingBy(part -> part.name.topic(), Collectors.counting())))
                     .isEqualTo(Map.of("small", 36L, "large", 9L, "single", 6L));
             assertThat(cluster.ledBy(broker).count()).isBetween(20L, 22L);
         }
@@ -51,7 +54,8 @@ final class TuningPlannersTest {
         cluster.join("c");
 
         assertThat(cluster.run(26)).hasSize(20);
-        assertThat(IntStream.rangeClosed(1, 5).mapToLong(id -> cluster.on(id).count())).containsExactly(30L, 30L, 10L, 10L, 10L);
+        assertThat(IntStream.rangeClosed(1, 5).mapToLong(id -> cluster.on(id).count()))
+                .containsExactly(30L, 30L, 10L, 10L, 10L);
     }
 
     @Test
@@ -74,7 +78,11 @@ final class TuningPlannersTest {
         cluster.add("v", 2, GB, 3);
         var secondHalf = new PartitionMove(ModelCluster.TOPIC_ID, large.name, 0, List.of(1), List.of(2));
 
-        cluster.record(Optional.of(Duty.LOAD), List.of(secondHalf), ReassignmentStatus.State.RUNNING, ReassignmentStatus.Step.QUEUED);
+        cluster.record(
+                Optional.of(Duty.LOAD),
+                List.of(secondHalf),
+                ReassignmentStatus.State.RUNNING,
+                ReassignmentStatus.Step.QUEUED);
 
         assertThat(cluster.advise(Duty.FILL).plan().moves()).isEmpty();
     }
@@ -157,8 +165,11 @@ final class TuningPlannersTest {
         assertThat(cluster.run(24)).isEmpty();
         cluster.pass(Duration.ofMinutes(1));
         assertThat(cluster.advise(Duty.LEADERS).reason())
-                .isEqualTo("broker 1 sends 150.0 MB/s against a mean of 50.0 MB/s (in the long run 150.0 MB/s against 50.0 MB/s)");
-        assertThat(cluster.run(1)).extracting(moved -> moved.move().to()).containsExactly(List.of(2, 1, 3), List.of(3, 2, 1));
+                .isEqualTo(
+                        "broker 1 sends 150.0 MB/s against a mean of 50.0 MB/s (in the long run 150.0 MB/s against 50.0 MB/s)");
+        assertThat(cluster.run(1))
+                .extracting(moved -> moved.move().to())
+                .containsExactly(List.of(2, 1, 3), List.of(3, 2, 1));
         assertThat(cluster.advise(Duty.LEADERS).reason()).isEmpty();
         assertThat(cluster.run(72)).isEmpty();
     }
@@ -192,7 +203,9 @@ final class TuningPlannersTest {
         cluster.spread("t", 8, MB, 2).forEach(part -> part.written = hour -> 10);
         cluster.parts.get(0).readersOfLast = 8;
 
-        assertThat(cluster.run(26)).hasSize(4).allMatch(moved -> moved.move().to().equals(List.of(1, 2)));
+        assertThat(cluster.run(26))
+                .hasSize(4)
+                .allMatch(moved -> moved.move().to().equals(List.of(1, 2)));
     }
 
     @Test
@@ -234,7 +247,8 @@ final class TuningPlannersTest {
         cluster.lose(2);
         cluster.parts.forEach(part -> part.leaderEpoch++);
 
-        List<PartitionMove> moves = ModelCluster.moves(cluster.advise(Duty.REBUILD).plan());
+        List<PartitionMove> moves =
+                ModelCluster.moves(cluster.advise(Duty.REBUILD).plan());
 
         assertThat(cluster.planners.inflow(moves.subList(0, 3))).isEqualTo(6 * MB);
         assertThat(cluster.planners.inflow(moves)).isEqualTo(Planners.MOVES_PER_BROKER * 2 * MB);

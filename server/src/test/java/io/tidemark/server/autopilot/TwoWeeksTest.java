@@ -64,7 +64,10 @@ final class TwoWeeksTest {
         System.out.println(workload + ", seed " + seed + ": " + byDuty(first) + ", then " + byDuty(second));
         assertThat(byDuty(first)).as("seed %d", seed).containsKeys(Duty.FILL, Duty.LEADERS);
         // Noise may yet take a broker that was just below the threshold across it.
-        assertThat(second).as("seed %d", seed).hasSizeLessThanOrEqualTo(2).allMatch(moved -> moved.duty() == Duty.LEADERS);
+        assertThat(second)
+                .as("seed %d", seed)
+                .hasSizeLessThanOrEqualTo(2)
+                .allMatch(moved -> moved.duty() == Duty.LEADERS);
     }
 
     private static DoubleUnaryOperator shape(Workload workload, Part part, int phase) {

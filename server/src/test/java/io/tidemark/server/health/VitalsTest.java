@@ -1,13 +1,10 @@
 package io.tidemark.server.health;
 
-import io.tidemark.core.io.FileHandle;
-import io.tidemark.core.io.FaultFiles;
-import io.tidemark.core.io.FaultPlan;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
+import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.ForwardingFiles;
 import io.tidemark.core.io.SimDisk;
@@ -17,6 +14,7 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.runtime.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stuck is told from slow. One check is a second; time passes inside the file operations and tasks of this thread. */
 final class VitalsTest {
@@ -115,7 +115,8 @@ final class VitalsTest {
     @Test
     void shouldNotBlameALoopThatWorksThroughABacklog() {
         ManualEventLoops loops = new ManualEventLoops(scheduler);
-        EventLoops.Loop loop = vitals.watch(loops, List.of("agreement"), name -> false).open("agreement");
+        EventLoops.Loop loop =
+                vitals.watch(loops, List.of("agreement"), name -> false).open("agreement");
         loops.advance(Duration.ofSeconds(1));
         IntStream.range(0, 30).forEach(task -> loop.execute(() -> {}));
 
@@ -130,8 +131,14 @@ final class VitalsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"append, 0.log, true", "append, 0.log.9.cleaned, false", "append, checkpoint, false", "force, 0.log, false"})
-    void shouldApplyTheShortLimitOnlyToAppendsToSegments(String operation, String file, boolean urgent) throws IOException {
+    @CsvSource({
+        "append, 0.log, true",
+        "append, 0.log.9.cleaned, false",
+        "append, checkpoint, false",
+        "force, 0.log, false"
+    })
+    void shouldApplyTheShortLimitOnlyToAppendsToSegments(String operation, String file, boolean urgent)
+            throws IOException {
         List<Boolean> found = new ArrayList<>();
         Runnable check = () -> found.add(vitals.watchdog().checkUrgent(2).isPresent());
         Files disk = new SimDisk();

@@ -1,6 +1,5 @@
 package io.tidemark.server.peer;
 
-import java.util.Set;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,7 +126,9 @@ final class GrpcPingerIT {
 
     @Test
     void shouldCloseItsConnectionsToABrokerThatHasLeft() {
-        registration = registration.toBuilder().client(new Endpoint("127.0.0.1", broker.clientPort())).build();
+        registration = registration.toBuilder()
+                .client(new Endpoint("127.0.0.1", broker.clientPort()))
+                .build();
         awaitPong(Port.CLIENT);
         pinger.retain(Set.of(registration.id()));
         await().during(QUIET).atMost(PATIENCE).until(() -> !health.isHolding(Health.Condition.ACCEPTING));

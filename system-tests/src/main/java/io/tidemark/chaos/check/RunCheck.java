@@ -352,7 +352,8 @@ public final class RunCheck {
     }
 
     private static int count(List<FaultSpan> faults, String nemesis) {
-        return (int) faults.stream().filter(fault -> fault.nemesis().equals(nemesis)).count();
+        return (int)
+                faults.stream().filter(fault -> fault.nemesis().equals(nemesis)).count();
     }
 
     private boolean mayLose() {

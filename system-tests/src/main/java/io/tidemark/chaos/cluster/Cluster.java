@@ -85,7 +85,8 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all processes and waits for the cluster to form; throws {@link IllegalStateException} if it does not. */
     public void start() {
-        List<Host> first = plan.processes().stream().filter(host -> !spares.contains(host)).toList();
+        List<Host> first =
+                plan.processes().stream().filter(host -> !spares.contains(host)).toList();
         first.forEach(host -> server(host).release());
         BooleanSupplier formed = () -> {
             first.forEach(this::requireRunning);

@@ -150,7 +150,8 @@ public record ClusterPlan(
 
     /** The same with so many spare brokers. */
     public ClusterPlan withSpares(int count) {
-        return new ClusterPlan(brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, racks, secure, beside, count);
+        return new ClusterPlan(
+                brokers, zookeepers, network, disks, brokerConfigs, jvmOptions, racks, secure, beside, count);
     }
 
     private static void requireSettable(String key, String value) {

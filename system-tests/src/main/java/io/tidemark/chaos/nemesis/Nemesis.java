@@ -97,7 +97,8 @@ public enum Nemesis {
 
     /** All but those that are a special case of another, for scripts, and those that need libfaketime, a store, a mirror or the autopilot. */
     public static List<Nemesis> general() {
-        Set<Nemesis> special = EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL, BROKER_LOSS, BROKER_JOIN);
+        Set<Nemesis> special =
+                EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL, BROKER_LOSS, BROKER_JOIN);
         return Stream.of(values())
                 .filter(each ->
                         !special.contains(each) && !each.needsFakeTime() && !each.needsStore() && !each.needsMirror())

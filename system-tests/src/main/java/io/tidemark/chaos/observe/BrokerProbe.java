@@ -36,11 +36,7 @@ final class BrokerProbe implements AutoCloseable {
     private long samples;
     private long lastPid;
 
-    BrokerProbe(
-            int id,
-            Supplier<Optional<Observer.Target>> target,
-            ClientTransport transport,
-            RunInfo run) {
+    BrokerProbe(int id, Supplier<Optional<Observer.Target>> target, ClientTransport transport, RunInfo run) {
         this.id = id;
         this.target = target;
         this.transport = transport;
@@ -108,7 +104,9 @@ final class BrokerProbe implements AutoCloseable {
                         state.leader(),
                         state.leaderEpoch(),
                         state.partitionEpoch(),
-                        state.replicas().stream().filter(broker -> !isUnfinishedCopy(state, broker)).toList(),
+                        state.replicas().stream()
+                                .filter(broker -> !isUnfinishedCopy(state, broker))
+                                .toList(),
                         state.isr(),
                         own.map(BrokerReplicas.Replica::highWatermark).orElse(-1L),
                         own.map(BrokerReplicas.Replica::logEndOffset).orElse(-1L)));

@@ -107,8 +107,7 @@ public final class Observer implements AutoCloseable {
     }
 
     private void watch(int id, Supplier<Optional<Target>> target) {
-        try (BrokerProbe probe = new BrokerProbe(
-                id, target, transport, recording.info())) {
+        try (BrokerProbe probe = new BrokerProbe(id, target, transport, recording.info())) {
             do {
                 probe.sample(recording.nowNanos(), needsMetrics).ifPresent(this::add);
             } while (!closed.await(periodMs, TimeUnit.MILLISECONDS));

@@ -35,7 +35,8 @@ record AutopilotWatch(Cluster cluster, Recording recording) {
     private static final double MIN_SHARE = 0.8;
 
     static void turnOn(Admin admin) {
-        ConfigChange change = new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(AutopilotPlan.SETTINGS), new TreeSet<>());
+        ConfigChange change =
+                new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(AutopilotPlan.SETTINGS), new TreeSet<>());
         admin.alterBrokerConfigs(change, Wire.Effect.APPLIED).join();
     }
 
@@ -53,7 +54,8 @@ record AutopilotWatch(Cluster cluster, Recording recording) {
         };
         cluster.await(() -> isAtRest.getAsBoolean() || !isHeldDown(), LONGEST_HOLD_DOWN);
         if (!cluster.await(isAtRest, limit)) {
-            recording.expectationFailed("not healthy and balanced within " + limit.toSeconds() + " s: " + String.join("; ", unmet));
+            recording.expectationFailed(
+                    "not healthy and balanced within " + limit.toSeconds() + " s: " + String.join("; ", unmet));
         }
         for (Decision decision : status().map(AutopilotStatus::history).orElse(List.of())) {
             progress.accept("autopilot: " + decision.subject() + ": " + decision.reason() + ": " + decision.outcome());
@@ -63,7 +65,8 @@ record AutopilotWatch(Cluster cluster, Recording recording) {
 
     private boolean isHeldDown() {
         return status().map(now -> now.holds().stream()
-                        .anyMatch(hold -> List.of("broker-impaired", "new-controller").contains(hold.kind())))
+                        .anyMatch(hold ->
+                                List.of("broker-impaired", "new-controller").contains(hold.kind())))
                 .orElse(true);
     }
 
@@ -86,14 +89,16 @@ record AutopilotWatch(Cluster cluster, Recording recording) {
     /** Judged from the metadata, whatever the autopilot says of itself. */
     static List<String> misplaced(Metadata view, List<Integer> brokers) {
         List<String> found = new ArrayList<>();
-        view.topics().forEach((name, topic) -> topic.partitions().values().stream()
-                .filter(each -> each.replicas().size() != REPLICAS || !brokers.containsAll(each.replicas()))
-                .forEach(each -> found.add(name + "/" + each.partition() + " is on " + each.replicas())));
+        view.topics()
+                .forEach((name, topic) -> topic.partitions().values().stream()
+                        .filter(each -> each.replicas().size() != REPLICAS || !brokers.containsAll(each.replicas()))
+                        .forEach(each -> found.add(name + "/" + each.partition() + " is on " + each.replicas())));
         Map<Integer, Integer> counts = view.replicasByBroker();
         int total = counts.values().stream().mapToInt(Integer::intValue).sum();
         brokers.stream()
                 .filter(id -> total == 0 || counts.getOrDefault(id, 0) < MIN_SHARE * total / brokers.size())
-                .forEach(id -> found.add("broker " + id + " has " + counts.getOrDefault(id, 0) + " of " + total + " replicas"));
+                .forEach(id -> found.add(
+                        "broker " + id + " has " + counts.getOrDefault(id, 0) + " of " + total + " replicas"));
         return found;
     }
 }

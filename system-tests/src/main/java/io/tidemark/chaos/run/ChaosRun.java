@@ -190,7 +190,11 @@ public final class ChaosRun {
     }
 
     private HealthWatch watchHealth() {
-        return HealthWatch.start(recording, cluster.plan().hosts(Host.Role.BROKER).stream().map(cluster::client).toList());
+        return HealthWatch.start(
+                recording,
+                cluster.plan().hosts(Host.Role.BROKER).stream()
+                        .map(cluster::client)
+                        .toList());
     }
 
     private void awaitRecovered(Observer observer, HealthWatch health) {

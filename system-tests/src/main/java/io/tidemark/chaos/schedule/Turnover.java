@@ -30,9 +30,15 @@ final class Turnover {
         Random random = new Random(seed);
         List<Round> all = new ArrayList<>();
         for (int cycle = 0; cycle < cycles; cycle++) {
-            List<Round> part = new ArrayList<>(mix.subList(cycle * mix.size() / cycles, (cycle + 1) * mix.size() / cycles));
+            List<Round> part =
+                    new ArrayList<>(mix.subList(cycle * mix.size() / cycles, (cycle + 1) * mix.size() / cycles));
             boolean isLate = cycle % 2 == 0;
-            insert(part, isLate ? part.size() / 2 : 1, new Fault(Nemesis.BROKER_JOIN, Target.NOBODY, 0, 1), isLate, random);
+            insert(
+                    part,
+                    isLate ? part.size() / 2 : 1,
+                    new Fault(Nemesis.BROKER_JOIN, Target.NOBODY, 0, 1),
+                    isLate,
+                    random);
             insert(part, 0, new Fault(Nemesis.BROKER_LOSS, VICTIMS.get(cycle % VICTIMS.size()), 0, 1), true, random);
             all.addAll(part);
         }
@@ -40,6 +46,7 @@ final class Turnover {
     }
 
     private static void insert(List<Round> rounds, int index, Fault fault, boolean fromHealth, Random random) {
-        rounds.add(index, new Round(rounds.get(index).atMs(), fromHealth, random.nextLong(), List.of(fault), List.of()));
+        rounds.add(
+                index, new Round(rounds.get(index).atMs(), fromHealth, random.nextLong(), List.of(fault), List.of()));
     }
 }

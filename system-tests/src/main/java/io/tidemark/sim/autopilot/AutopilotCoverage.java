@@ -48,7 +48,8 @@ public enum AutopilotCoverage {
             double floor = runs * what.floorPercent / ALL_PERCENT;
             long count = counts.getOrDefault(what, 0L);
             if (count < floor - DEVIATIONS * Math.sqrt(floor)) {
-                missed.add(count + " of " + runs + " fleets " + what.text + ", and the floor is " + what.floorPercent + " %");
+                missed.add(count + " of " + runs + " fleets " + what.text + ", and the floor is " + what.floorPercent
+                        + " %");
             }
         }
         return missed;

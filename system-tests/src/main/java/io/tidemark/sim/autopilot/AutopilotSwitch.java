@@ -54,11 +54,16 @@ public final class AutopilotSwitch {
     /** The mode that ZooKeeper holds now. Decodes a node, which is too slow for each event. */
     public static Mode recordedMode(SimCluster cluster) {
         ZkNode node = cluster.zooKeeper().tree().get(ZkPaths.BROKER_POLICY).value();
-        return modeOf(node == null ? BrokerPolicy.NONE : ZkCodec.decodeBrokerPolicy(node.data()).orThrow());
+        return modeOf(
+                node == null
+                        ? BrokerPolicy.NONE
+                        : ZkCodec.decodeBrokerPolicy(node.data()).orThrow());
     }
 
     static Mode modeOf(BrokerPolicy policy) {
-        return Mode.valueOf(policy.configsOf(BrokerPolicy.CLUSTER).getOrDefault(MODE, "advise").toUpperCase(Locale.ROOT));
+        return Mode.valueOf(policy.configsOf(BrokerPolicy.CLUSTER)
+                .getOrDefault(MODE, "advise")
+                .toUpperCase(Locale.ROOT));
     }
 
     private static void ask(SimCluster cluster, SortedMap<String, String> keys) {

@@ -50,7 +50,12 @@ final class CargoWriter {
         if (plan.pinned()) {
             configs.put("autopilot.pinned", "true");
         }
-        cluster.createTopic(new TopicSpec(TOPIC, 0, 0, configs, plan.cargo().stream().map(FleetPlan.Cargo::replicas).toList()));
+        cluster.createTopic(new TopicSpec(
+                TOPIC,
+                0,
+                0,
+                configs,
+                plan.cargo().stream().map(FleetPlan.Cargo::replicas).toList()));
         cluster.await("the cargo has its leaders", cluster.checks()::isAtRest, LIMIT);
         for (int number = 0; number < plan.cargo().size(); number++) {
             for (int left = plan.cargo().get(number).bytes(); left > 0; left -= BACKLOG_BATCH_BYTES) {
@@ -79,7 +84,8 @@ final class CargoWriter {
             return;
         }
         String value = "c" + ++sent;
-        RecordBatchBuilder batch = new RecordBatchBuilder(Codec.NONE, bytes + BACKLOG_BATCH_BYTES, bytes + BACKLOG_BATCH_BYTES);
+        RecordBatchBuilder batch =
+                new RecordBatchBuilder(Codec.NONE, bytes + BACKLOG_BATCH_BYTES, bytes + BACKLOG_BATCH_BYTES);
         // The key is the padding, since traces print the value.
         batch.tryAppend(
                 cluster.world().clock().wallMs(),
@@ -98,7 +104,8 @@ final class CargoWriter {
         var unused = leader.running().replication().produces().produce(request, results -> {
             if (results.get(0).error() == ErrorCode.NONE) {
                 acknowledged++;
-                cluster.acknowledging(leader.id(), part.partition(), results.get(0).baseOffset(), value);
+                cluster.acknowledging(
+                        leader.id(), part.partition(), results.get(0).baseOffset(), value);
             }
         });
     }

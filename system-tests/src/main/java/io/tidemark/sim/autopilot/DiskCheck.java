@@ -49,7 +49,9 @@ final class DiskCheck {
     void sample(Stored now) {
         Sample sample = new Sample(awareness.nowMs(), new TreeMap<>(), new TreeMap<>());
         cluster.hosts().forEach((id, host) -> sample.used.put(id, host.gauge().usedBytes(host.disk())));
-        now.states().forEach((partition, state) -> sample.sizes.put(partition, sizes(state).min().orElse(0)));
+        now.states()
+                .forEach((partition, state) ->
+                        sample.sizes.put(partition, sizes(state).min().orElse(0)));
         samples.add(sample);
         while (samples.element().atMs < awareness.untilMs() - oldestReadingMs) {
             samples.remove();
@@ -58,7 +60,9 @@ final class DiskCheck {
 
     /** Of the in-sync copies that run. */
     LongStream sizes(PartitionState state) {
-        return state.isrIds().stream().flatMap(id -> cluster.partitionOf(id, state.partition()).stream()).mapToLong(replica -> replica.log().sizeBytes());
+        return state.isrIds().stream()
+                .flatMap(id -> cluster.partitionOf(id, state.partition()).stream())
+                .mapToLong(replica -> replica.log().sizeBytes());
     }
 
     /** How full the disk would be now with so much more on it. */
@@ -73,7 +77,8 @@ final class DiskCheck {
         for (StoredMove move : moves) {
             for (int id : move.move().adding()) {
                 planned.putIfAbsent(id, lowest(sample -> sample.used.getOrDefault(id, 0L)));
-                long bytes = planned.merge(id, lowest(sample -> sample.sizes.getOrDefault(move.partition(), 0L)), Long::sum);
+                long bytes =
+                        planned.merge(id, lowest(sample -> sample.sizes.getOrDefault(move.partition(), 0L)), Long::sum);
                 double percent = bytes * ALL_PERCENT / diskBytes;
                 MoveRule.A4.require(
                         percent <= limitPercent(duty) + TOLERANCE_PERCENT,

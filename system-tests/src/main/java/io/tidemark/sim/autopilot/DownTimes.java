@@ -35,7 +35,8 @@ final class DownTimes {
                 sumsMs.merge(id, passedMs, Long::sum);
             }
             // Fast detection may find a process dead before its session ends.
-            spell.is(!now.isDown(id) && (cluster.isRunning(id) || cluster.settings().detection() == Detection.SESSION));
+            spell.is(!now.isDown(id)
+                    && (cluster.isRunning(id) || cluster.settings().detection() == Detection.SESSION));
         });
     }
 

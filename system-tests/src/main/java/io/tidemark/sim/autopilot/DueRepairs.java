@@ -14,7 +14,13 @@ import java.util.stream.Stream;
  *
  * @param rebuilding the brokers whose rebuild this controller has seen open; they count towards no mass outage
  */
-record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks racks, boolean isCargoPinned, SortedSet<Integer> rebuilding) {
+record DueRepairs(
+        SimCluster cluster,
+        Stored stored,
+        DiskCheck disks,
+        Racks racks,
+        boolean isCargoPinned,
+        SortedSet<Integer> rebuilding) {
     /** A place is certain only this far below the limit, and a disk only this far above its own. */
     private static final int MARGIN_PERCENT = 2;
 
@@ -23,7 +29,10 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
         if (stored.waitsForRestore() || isMassOutage()) {
             return Optional.empty();
         }
-        return stored.states().values().stream().filter(this::canMove).flatMap(state -> due(state).map(what -> what + ": " + state).stream()).findFirst();
+        return stored.states().values().stream()
+                .filter(this::canMove)
+                .flatMap(state -> due(state).map(what -> what + ": " + state).stream())
+                .findFirst();
     }
 
     private Optional<String> due(PartitionState state) {
@@ -31,15 +40,20 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
         if (state.movement().adding().stream().anyMatch(this::isGone)) {
             return Optional.of("a move waits for a lost broker");
         }
-        if (origin.stream().anyMatch(this::isGone) && places(state, Duty.REBUILD).findAny().isPresent()) {
+        if (origin.stream().anyMatch(this::isGone)
+                && places(state, Duty.REBUILD).findAny().isPresent()) {
             return Optional.of("a lost replica is not rebuilt");
         }
-        if (!state.isrIds().containsAll(origin) || (isCargoPinned && state.partition().topic().equals(CargoWriter.TOPIC))) {
+        if (!state.isrIds().containsAll(origin)
+                || (isCargoPinned && state.partition().topic().equals(CargoWriter.TOPIC))) {
             return Optional.empty();
         }
         for (int id : origin) {
-            boolean isFull = disks.percent(id, 0) > DiskCheck.RELIEVED_ABOVE_PERCENT + MARGIN_PERCENT && disks.sizes(state).allMatch(bytes -> bytes > 0);
-            if (isFull && !stored.isDrained(id) && places(state, Duty.DISK).anyMatch(place -> gainedRacks(origin, id, place) >= 0)) {
+            boolean isFull = disks.percent(id, 0) > DiskCheck.RELIEVED_ABOVE_PERCENT + MARGIN_PERCENT
+                    && disks.sizes(state).allMatch(bytes -> bytes > 0);
+            if (isFull
+                    && !stored.isDrained(id)
+                    && places(state, Duty.DISK).anyMatch(place -> gainedRacks(origin, id, place) >= 0)) {
                 return Optional.of("the disk of broker " + id + " is not relieved");
             }
             if (isCalm() && places(state, Duty.RACKS).anyMatch(place -> gainedRacks(origin, id, place) > 0)) {
@@ -51,13 +65,13 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
 
     /** A flipped bit may need an operator or the lost broker, and an operator's move goes first. */
     private boolean canMove(PartitionState state) {
-        return state.hasLeader()
-                && !cluster.checks().isDamaged(state.partition())
-                && !isOperators(state);
+        return state.hasLeader() && !cluster.checks().isDamaged(state.partition()) && !isOperators(state);
     }
 
     private boolean isOperators(PartitionState state) {
-        return stored.openMove(state.partition()).filter(move -> move.duty().isEmpty()).isPresent();
+        return stored.openMove(state.partition())
+                .filter(move -> move.duty().isEmpty())
+                .isPresent();
     }
 
     private Stream<Integer> places(PartitionState state, Duty duty) {
@@ -69,7 +83,11 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
     }
 
     private long gainedRacks(List<Integer> origin, int leaving, int coming) {
-        return origin.stream().map(id -> racks.of(id == leaving ? coming : id)).distinct().count() - origin.stream().map(racks::of).distinct().count();
+        return origin.stream()
+                        .map(id -> racks.of(id == leaving ? coming : id))
+                        .distinct()
+                        .count()
+                - origin.stream().map(racks::of).distinct().count();
     }
 
     private boolean isGone(int brokerId) {
@@ -81,12 +99,18 @@ record DueRepairs(SimCluster cluster, Stored stored, DiskCheck disks, Racks rack
         Stream<Integer> ofOperators = stored.states().values().stream()
                 .filter(this::isOperators)
                 .flatMap(state -> state.movement().adding().stream());
-        return Stream.concat(stored.holders(), ofOperators).distinct().filter(id -> cluster.machine(id).isAway() && !rebuilding.contains(id)).count() >= 2;
+        return Stream.concat(stored.holders(), ofOperators)
+                        .distinct()
+                        .filter(id -> cluster.machine(id).isAway() && !rebuilding.contains(id))
+                        .count()
+                >= 2;
     }
 
     private boolean isCalm() {
         return stored.policy().drained().isEmpty()
                 && stored.openMoves().allMatch(move -> move.duty().isPresent())
-                && stored.states().values().stream().allMatch(state -> state.hasLeader() && state.isrIds().containsAll(state.replicas().subList(0, state.replicationFactor())));
+                && stored.states().values().stream()
+                        .allMatch(state -> state.hasLeader()
+                                && state.isrIds().containsAll(state.replicas().subList(0, state.replicationFactor())));
     }
 }

@@ -42,7 +42,9 @@ public final class Fleet {
             host.away(id > plan.shape().brokers() - fleet.spares());
             host.gauge().resize(fleet.diskBytes());
             // A tenth of the settle time, as by default.
-            host.configure("log.segment.delete.delay.ms", plan.autopilot().orElseThrow().settleMs() / 10);
+            host.configure(
+                    "log.segment.delete.delay.ms",
+                    plan.autopilot().orElseThrow().settleMs() / 10);
         });
         cluster.zooKeeper().observe(checks);
         cluster.world().afterEach(checks::afterEvent);
@@ -96,7 +98,9 @@ public final class Fleet {
         if (checks.dueRepair().isPresent()) {
             seen.add(AutopilotCoverage.REPAIRED_AFTERWARDS);
         }
-        MoveRule.A7.require(poll(() -> checks.dueRepair().isEmpty(), REPAIRED_WITHIN), () -> checks.dueRepair().orElseThrow());
+        MoveRule.A7.require(
+                poll(() -> checks.dueRepair().isEmpty(), REPAIRED_WITHIN),
+                () -> checks.dueRepair().orElseThrow());
         set(Mode.ADVISE);
         cluster.hosts().values().forEach(this::bringBack);
     }
@@ -115,8 +119,11 @@ public final class Fleet {
         Stored stored = checks.stored();
         return checks.awareness().isCurrent()
                 && cluster.hosts().values().stream().allMatch(host -> host.isAway() == stored.isDown(host.id()))
-                && stored.states().values().stream().allMatch(state -> state.hasLeader()
-                        && state.replicas().stream().limit(state.replicationFactor()).allMatch(id -> state.inIsr(id) || stored.isDown(id)));
+                && stored.states().values().stream()
+                        .allMatch(state -> state.hasLeader()
+                                && state.replicas().stream()
+                                        .limit(state.replicationFactor())
+                                        .allMatch(id -> state.inIsr(id) || stored.isDown(id)));
     }
 
     private void set(Mode mode) {
@@ -131,7 +138,9 @@ public final class Fleet {
     private void bringBack(SimHost host) {
         host.gauge().resize(0);
         if (host.isAway()) {
-            if (plan.seed() % 2 == 0 && !cluster.checks().wasRestored() && checks.stored().states().values().stream().noneMatch(state -> state.isReplica(host.id()))) {
+            if (plan.seed() % 2 == 0
+                    && !cluster.checks().wasRestored()
+                    && checks.stored().states().values().stream().noneMatch(state -> state.isReplica(host.id()))) {
                 cluster.wipe(host.id());
             }
             host.away(false);

@@ -44,11 +44,19 @@ final class HoldCheck {
         // Two are a quarter of the largest simulated fleet.
         massOutage.is(down(now).filter(id -> !now.isDrained(id)).count() >= 2);
         forAll("a restore", now.waitsForRestore());
-        forAll("differing versions", now.brokers().values().stream().map(BrokerRegistration::softwareVersion).distinct().count() > 1);
+        forAll(
+                "differing versions",
+                now.brokers().values().stream()
+                                .map(BrokerRegistration::softwareVersion)
+                                .distinct()
+                                .count()
+                        > 1);
         forTuning("a broker that is down", down(now).findAny().isPresent());
         forTuning("a drained broker", now.holders().anyMatch(now::isDrained));
         forTuning("a broker out of sync", now.states().values().stream().anyMatch(this::lacksReplica));
-        forTuning("an operator's reassignment", now.openMoves().anyMatch(move -> move.duty().isEmpty()));
+        forTuning(
+                "an operator's reassignment",
+                now.openMoves().anyMatch(move -> move.duty().isEmpty()));
         for (Duty duty : Duty.values()) {
             forbidden.computeIfAbsent(duty, unseen -> new Spell(awareness, 0)).is(!runs(now.mode(), duty));
         }
@@ -78,7 +86,8 @@ final class HoldCheck {
 
     /** The move is stored, or changes its partition for the first time. */
     void onBeginning(StoredMove move, Duty duty, Stored before, Stored now) {
-        MoveRule.A1.require(runs(before.mode(), duty) || runs(now.mode(), duty), () -> move + " begins in the mode " + now.mode());
+        MoveRule.A1.require(
+                runs(before.mode(), duty) || runs(now.mode(), duty), () -> move + " begins in the mode " + now.mode());
         hold(duty).or(() -> named("a mass outage", massOutage.binds())).ifPresent(hold -> {
             throw MoveRule.A2.violation(move + " begins in spite of " + hold);
         });
@@ -87,7 +96,8 @@ final class HoldCheck {
     /** For an open move, while the controller can act. */
     void checkMode(StoredMove move, Duty duty) {
         MoveRule.A1.require(
-                move.mark() != '.' || !Objects.requireNonNull(forbidden.get(duty)).isKnownFor(0),
+                move.mark() != '.'
+                        || !Objects.requireNonNull(forbidden.get(duty)).isKnownFor(0),
                 () -> move + " is not cancelled, although the mode forbids it");
     }
 
@@ -95,7 +105,8 @@ final class HoldCheck {
     Optional<String> hold(Duty duty) {
         long nowMs = awareness.nowMs();
         boolean isUrgent = duty == Duty.REBUILD || duty == Duty.DISK;
-        boolean hasStarted = startedAtMs.values().stream().anyMatch(atMs -> atMs <= awareness.untilMs() && nowMs < atMs + settleMs);
+        boolean hasStarted =
+                startedAtMs.values().stream().anyMatch(atMs -> atMs <= awareness.untilMs() && nowMs < atMs + settleMs);
         return binding(ofAll)
                 .or(() -> named("a new controller", nowMs < newControllerUntilMs))
                 .or(() -> named("a drain or an undrain", nowMs < drainUntilMs))
@@ -114,7 +125,9 @@ final class HoldCheck {
     }
 
     private boolean lacksReplica(PartitionState state) {
-        return state.replicas().stream().limit(state.replicationFactor()).anyMatch(id -> !state.inIsr(id) && !rebuilt.contains(id));
+        return state.replicas().stream()
+                .limit(state.replicationFactor())
+                .anyMatch(id -> !state.inIsr(id) && !rebuilt.contains(id));
     }
 
     private void forAll(String hold, boolean inForce) {
@@ -126,7 +139,10 @@ final class HoldCheck {
     }
 
     private static Optional<String> binding(SortedMap<String, Spell> holds) {
-        return holds.entrySet().stream().filter(hold -> hold.getValue().binds()).map(Map.Entry::getKey).findFirst();
+        return holds.entrySet().stream()
+                .filter(hold -> hold.getValue().binds())
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     private static Optional<String> named(String hold, boolean inForce) {

@@ -52,7 +52,8 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
     private long nextLookMs;
 
     MoveChecks(SimCluster cluster, SimPlan plan, Racks racks, Set<AutopilotCoverage> seen) {
-        AutopilotPlan settings = plan.autopilot().orElseThrow(() -> new IllegalArgumentException("a fleet needs the statement autopilot"));
+        AutopilotPlan settings = plan.autopilot()
+                .orElseThrow(() -> new IllegalArgumentException("a fleet needs the statement autopilot"));
         this.cluster = cluster;
         this.plan = plan;
         this.racks = racks;
@@ -74,7 +75,14 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
     }
 
     Optional<String> dueRepair() {
-        return new DueRepairs(cluster, stored, disks, racks, plan.fleet().orElseThrow().pinned(), rebuilding).first();
+        return new DueRepairs(
+                        cluster,
+                        stored,
+                        disks,
+                        racks,
+                        plan.fleet().orElseThrow().pinned(),
+                        rebuilding)
+                .first();
     }
 
     @Override
@@ -107,13 +115,16 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         }
         downTimes.advance(stored);
         disks.sample(stored);
-        copiesUnderHold.keySet().removeIf(partition -> stored.openMove(partition).isEmpty());
+        copiesUnderHold
+                .keySet()
+                .removeIf(partition -> stored.openMove(partition).isEmpty());
         stored.openMoves().forEach(move -> move.duty().ifPresent(duty -> checkOpen(move, duty)));
     }
 
     private void onWrite(Stored before) {
         holds.onWrite(before, stored);
-        rebuilding.removeIf(id -> !stored.isDown(id) || stored.isDrained(id) || stored.controllerEpoch() != before.controllerEpoch());
+        rebuilding.removeIf(id ->
+                !stored.isDown(id) || stored.isDrained(id) || stored.controllerEpoch() != before.controllerEpoch());
         stored.beingRebuilt().filter(stored::isDown).forEach(id -> rebuilding.add(id));
         stored.reassignments().forEach((id, moves) -> {
             List<StoredMove> old = before.reassignments().getOrDefault(id, List.of());
@@ -124,7 +135,10 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         });
         stored.states().forEach((partition, state) -> {
             PartitionState old = before.states().get(partition);
-            if (old != null && !old.replicas().equals(state.replicas()) && !RestoreFence.isFenced(old) && !RestoreFence.isFenced(state)) {
+            if (old != null
+                    && !old.replicas().equals(state.replicas())
+                    && !RestoreFence.isFenced(old)
+                    && !RestoreFence.isFenced(state)) {
                 onStep(old, state, before);
             }
         });
@@ -142,11 +156,14 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
             List<Integer> from = move.move().from();
             List<Integer> to = move.move().to();
             MoveRule.A4.require(to.size() == from.size(), () -> move + " changes the number of replicas");
-            MoveRule.A4.require(racksOf(to.stream()) >= racksOf(from.stream().filter(downTimes::isUp)), () -> move + " leaves fewer racks");
+            MoveRule.A4.require(
+                    racksOf(to.stream()) >= racksOf(from.stream().filter(downTimes::isUp)),
+                    () -> move + " leaves fewer racks");
             if (duty == Duty.REBUILD) {
                 move.move().removing().forEach(id -> checkGone(move, id, before));
             } else {
-                boolean isPinned = plan.fleet().orElseThrow().pinned() && move.partition().topic().equals(CargoWriter.TOPIC);
+                boolean isPinned = plan.fleet().orElseThrow().pinned()
+                        && move.partition().topic().equals(CargoWriter.TOPIC);
                 MoveRule.A5.require(!isPinned, () -> move + " is of a pinned topic");
             }
         }
@@ -157,10 +174,13 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
     }
 
     private void checkGone(StoredMove move, int id, Stored before) {
-        MoveRule.A3.require(!downTimes.isUp(id) && !before.isDrained(id), () -> move + " rebuilds broker " + id + ", which is up or drained");
+        MoveRule.A3.require(
+                !downTimes.isUp(id) && !before.isDrained(id),
+                () -> move + " rebuilds broker " + id + ", which is up or drained");
         MoveRule.A3.require(
                 downTimes.atMostMs(id) >= goneMs,
-                () -> move + " rebuilds broker " + id + ", which was down for at most " + downTimes.atMostMs(id) + " ms");
+                () -> move + " rebuilds broker " + id + ", which was down for at most " + downTimes.atMostMs(id)
+                        + " ms");
     }
 
     private long racksOf(Stream<Integer> brokers) {
@@ -173,7 +193,8 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         if (old.movement().isUnderWay()) {
             before.openMove(state.partition()).ifPresent(move -> onEnd(move, old, state));
         } else {
-            stored.openMove(state.partition()).ifPresent(move -> move.duty().ifPresent(duty -> holds.onBeginning(move, duty, before, stored)));
+            stored.openMove(state.partition())
+                    .ifPresent(move -> move.duty().ifPresent(duty -> holds.onBeginning(move, duty, before, stored)));
         }
     }
 
@@ -185,12 +206,16 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
             return;
         }
         List<Integer> staying = old.isrIds().stream().filter(state::isReplica).toList();
-        List<Integer> ofOrigin = old.isrIds().stream().filter(move.move().from()::contains).toList();
+        List<Integer> ofOrigin =
+                old.isrIds().stream().filter(move.move().from()::contains).toList();
         String end = move + " ends on " + state.replicas() + " while " + old.isrIds() + " are in sync";
-        MoveRule.I21.require(!move.isRepair() || staying.size() >= Math.min(old.isr().size(), old.replicationFactor()), () -> end);
-        MoveRule.A4.require(state.replicationFactor() == old.replicationFactor() && staying.size() >= ofOrigin.size(), () -> end);
+        MoveRule.I21.require(
+                !move.isRepair() || staying.size() >= Math.min(old.isr().size(), old.replicationFactor()), () -> end);
         MoveRule.A4.require(
-                racksOf(staying.stream()) >= racksOf(ofOrigin.stream().filter(downTimes::isUp)), () -> end + ", which leaves fewer racks");
+                state.replicationFactor() == old.replicationFactor() && staying.size() >= ofOrigin.size(), () -> end);
+        MoveRule.A4.require(
+                racksOf(staying.stream()) >= racksOf(ofOrigin.stream().filter(downTimes::isUp)),
+                () -> end + ", which leaves fewer racks");
         if (isReverted || isEarly) {
             seen.add(isEarly ? AutopilotCoverage.ENDED_EARLY : AutopilotCoverage.REVERTED);
         }
@@ -202,7 +227,9 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
             return;
         }
         Optional<String> hold = holds.hold(duty);
-        boolean isHeld = hold.isPresent() && state.hasLeader() && state.replicas().stream().anyMatch(state::isCatchingUp);
+        boolean isHeld = hold.isPresent()
+                && state.hasLeader()
+                && state.replicas().stream().anyMatch(state::isCatchingUp);
         Spell copies = copiesUnderHold.computeIfAbsent(move.partition(), unseen -> new Spell(awareness, 0));
         copies.is(isHeld && state.movement().bytesPerSecond() != Movement.PAUSED);
         if (isHeld) {
@@ -231,7 +258,9 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
     }
 
     private List<StoredMove> rivals(ReassignmentSpec spec) {
-        return spec.moves().stream().flatMap(move -> stored.openMove(move.partition()).stream()).toList();
+        return spec.moves().stream()
+                .flatMap(move -> stored.openMove(move.partition()).stream())
+                .toList();
     }
 
     /** I21 may keep a move from ending while records depend on its new replicas, and a restore keeps any from it. */
@@ -240,14 +269,17 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         return move.duty().isPresent()
                 && state != null
                 && !RestoreFence.isFenced(state)
-                && Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(member -> state.movement().adding().contains(member.brokerId()));
+                && Stream.concat(state.isr().stream(), state.eligible().stream())
+                        .noneMatch(member -> state.movement().adding().contains(member.brokerId()));
     }
 
     @Override
     public Consumer<Answer> onAlter(String id, ReassignmentAction action) {
         boolean overrules = action instanceof ReassignmentAction.Cancel
                 && awareness.isCurrent()
-                && stored.moves().anyMatch(move -> move.reassignment().equals(id) && move.duty().isPresent() && move.mark() == '.');
+                && stored.moves()
+                        .anyMatch(move ->
+                                move.reassignment().equals(id) && move.duty().isPresent() && move.mark() == '.');
         return response -> {
             if (overrules && response instanceof Answer.Reassignments) {
                 holds.onCancel();

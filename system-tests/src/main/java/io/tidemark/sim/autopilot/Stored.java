@@ -51,7 +51,9 @@ record Stored(
 
     /** The brokers that have replicas, not counting those that are being added. */
     Stream<Integer> holders() {
-        return states.values().stream().flatMap(state -> state.replicas().stream().limit(state.replicationFactor())).distinct();
+        return states.values().stream()
+                .flatMap(state -> state.replicas().stream().limit(state.replicationFactor()))
+                .distinct();
     }
 
     Stream<StoredMove> moves() {
@@ -84,23 +86,38 @@ record Stored(
                 epoch = ZkCodec.decodeControllerEpoch(node.data()).orThrow();
             } else if (node != null && path.equals(ZkPaths.BROKER_POLICY)) {
                 decided = ZkCodec.decodeBrokerPolicy(node.data()).orThrow();
-            } else if (path.equals(ZkPaths.BROKER_IDS + "/" + name) && ZkPaths.number(name).isPresent()) {
-                registered.compute(Integer.parseInt(name), (id, old) -> node == null ? null : ZkCodec.decodeBroker(id, node).orThrow());
+            } else if (path.equals(ZkPaths.BROKER_IDS + "/" + name)
+                    && ZkPaths.number(name).isPresent()) {
+                registered.compute(
+                        Integer.parseInt(name),
+                        (id, old) -> node == null
+                                ? null
+                                : ZkCodec.decodeBroker(id, node).orThrow());
             } else if (path.equals(ZkPaths.REASSIGNMENTS + "/" + name)) {
                 all.compute(name, (id, old) -> node == null ? null : read(id, node, tree));
             }
         }
         SortedMap<TopicPartition, PartitionState> recorded = new TreeMap<>();
-        cluster.checks().partitions().forEach(each -> recorded.put(each, Objects.requireNonNull(cluster.checks().recorded(each))));
+        cluster.checks()
+                .partitions()
+                .forEach(each -> recorded.put(
+                        each, Objects.requireNonNull(cluster.checks().recorded(each))));
         return new Stored(epoch, decided, registered, recorded, all);
     }
 
     /** The moves of a run fit into one chunk. */
     private static List<StoredMove> read(String id, ZkNode node, ZkTree tree) {
-        ZkContent.Reassignment header = ZkCodec.decodeReassignment(id, node.data()).orThrow();
-        ZkNode chunk = Objects.requireNonNull(tree.get(ZkPaths.reassignmentChunk(id, 0)).value());
+        ZkContent.Reassignment header =
+                ZkCodec.decodeReassignment(id, node.data()).orThrow();
+        ZkNode chunk = Objects.requireNonNull(
+                tree.get(ZkPaths.reassignmentChunk(id, 0)).value());
         List<PartitionMove> moves = ZkCodec.decodeMoves(id, 0, chunk.data()).orThrow();
-        Optional<Duty> duty = Optional.of(header.note().duty()).filter(word -> !word.isEmpty()).map(word -> Duty.valueOf(word.toUpperCase(Locale.ROOT)));
-        return IntStream.range(0, moves.size()).mapToObj(i -> new StoredMove(id, duty, moves.get(i), header.marks().charAt(i))).toList();
+        Optional<Duty> duty = Optional.of(header.note().duty())
+                .filter(word -> !word.isEmpty())
+                .map(word -> Duty.valueOf(word.toUpperCase(Locale.ROOT)));
+        return IntStream.range(0, moves.size())
+                .mapToObj(i ->
+                        new StoredMove(id, duty, moves.get(i), header.marks().charAt(i)))
+                .toList();
     }
 }

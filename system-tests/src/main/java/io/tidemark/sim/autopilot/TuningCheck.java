@@ -46,7 +46,9 @@ final class TuningCheck {
                     awareness.nowMs() >= restsUntilMs.getOrDefault(move.partition(), 0L),
                     () -> move + " tunes a partition that an operator has just moved");
             int count = attempts.merge(move.partition() + " " + move.move().to(), 1, Integer::sum);
-            MoveRule.A6.require(count <= MOST_ATTEMPTS || !FleetPlan.isSteady(plan), () -> move + " was planned " + count + " times");
+            MoveRule.A6.require(
+                    count <= MOST_ATTEMPTS || !FleetPlan.isSteady(plan),
+                    () -> move + " was planned " + count + " times");
         }
         if (duty != Duty.FILL && FleetPlan.isSteady(plan)) {
             SortedMap<TopicPartition, List<Integer>> placement = new TreeMap<>();
@@ -54,7 +56,8 @@ final class TuningCheck {
             SortedMap<Integer, Long> old = traffic(placement, duty);
             moves.forEach(move -> placement.put(move.partition(), move.move().to()));
             SortedMap<Integer, Long> tuned = traffic(placement, duty);
-            MoveRule.A6.require(squares(tuned) < squares(old), () -> "traffic goes from " + old + " to " + tuned + " by " + moves);
+            MoveRule.A6.require(
+                    squares(tuned) < squares(old), () -> "traffic goes from " + old + " to " + tuned + " by " + moves);
         }
     }
 
@@ -62,7 +65,13 @@ final class TuningCheck {
     private SortedMap<Integer, Long> traffic(SortedMap<TopicPartition, List<Integer>> placement, Duty duty) {
         SortedMap<Integer, Long> traffic = new TreeMap<>();
         placement.forEach((partition, replicas) -> {
-            long rate = partition.topic().equals(CargoWriter.TOPIC) ? plan.fleet().orElseThrow().cargo().get(partition.partition()).rate() : 0;
+            long rate = partition.topic().equals(CargoWriter.TOPIC)
+                    ? plan.fleet()
+                            .orElseThrow()
+                            .cargo()
+                            .get(partition.partition())
+                            .rate()
+                    : 0;
             if (duty == Duty.LEADERS) {
                 traffic.merge(replicas.get(0), rate * (replicas.size() - 1), Long::sum);
             } else {

@@ -22,13 +22,17 @@ final class AutopilotMoves {
     }
 
     private static boolean isOpenIn(ZkTree tree, String id, TopicPartition partition) {
-        ZkContent.Reassignment header = ZkCodec.decodeReassignment(id, text(tree, ZkPaths.reassignment(id))).orThrow();
+        ZkContent.Reassignment header = ZkCodec.decodeReassignment(id, text(tree, ZkPaths.reassignment(id)))
+                .orThrow();
         if (header.note().duty().isEmpty() || header.state().hasEnded()) {
             return false;
         }
         int index = IntStream.range(0, header.chunks())
                 .boxed()
-                .flatMap(chunk -> ZkCodec.decodeMoves(id, chunk, text(tree, ZkPaths.reassignmentChunk(id, chunk))).orThrow().stream())
+                .flatMap(chunk ->
+                        ZkCodec.decodeMoves(id, chunk, text(tree, ZkPaths.reassignmentChunk(id, chunk)))
+                                .orThrow()
+                                .stream())
                 .map(PartitionMove::partition)
                 .toList()
                 .indexOf(partition);

@@ -61,8 +61,13 @@ final class CopiesKept implements Invariant {
         if (after.replicas().equals(before.replicas().subList(0, before.replicationFactor()))) {
             require(!countedOn || valid >= after.effectiveMinIsr(), step, "a cancel drops copies that records rest on");
         } else {
-            boolean mayEndEarly = ofAutopilot && !countedOn && before.movement().adding().stream().anyMatch(after::inIsr);
-            require(mayEndEarly || valid == after.replicas().size(), step, "old replicas go before the target is in sync");
+            boolean mayEndEarly = ofAutopilot
+                    && !countedOn
+                    && before.movement().adding().stream().anyMatch(after::inIsr);
+            require(
+                    mayEndEarly || valid == after.replicas().size(),
+                    step,
+                    "old replicas go before the target is in sync");
         }
     }
 

@@ -89,13 +89,7 @@ final class LinkOperator {
      */
     void start(SortedMap<String, String> configs, List<String> groups) {
         scope = new MirrorLink.Scope(
-                TOPICS,
-                List.of(),
-                groups,
-                false,
-                new TreeMap<>(),
-                cluster.replicationFactor(),
-                configs);
+                TOPICS, List.of(), groups, false, new TreeMap<>(), cluster.replicationFactor(), configs);
         var unused = loop.scheduleEvery(TICK, this::tick);
     }
 

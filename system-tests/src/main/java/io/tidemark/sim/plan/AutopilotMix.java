@@ -50,9 +50,11 @@ final class AutopilotMix {
 
     /** Steady, lopsided traffic and no client. In one plan of three the faults strike when tuning begins. */
     private SimPlan tuned() {
-        List<FleetPlan.Cargo> cargo = chance.oneIn(2) ? ring() : Stream.generate(() -> new FleetPlan.Cargo(lopsided(), 0, draw.between(800, 2_400)))
-                .limit(draw.between(3, 5))
-                .toList();
+        List<FleetPlan.Cargo> cargo = chance.oneIn(2)
+                ? ring()
+                : Stream.generate(() -> new FleetPlan.Cargo(lopsided(), 0, draw.between(800, 2_400)))
+                        .limit(draw.between(3, 5))
+                        .toList();
         boolean hasFaults = chance.oneIn(3);
         List<TimedFault> faults = hasFaults
                 ? plan.faults().stream()
@@ -96,16 +98,20 @@ final class AutopilotMix {
         added.removeIf(timed -> !mix.families().contains(timed.fault().family()));
         int laterMs = chance.oneIn(4) ? 0 : copiesAtMs + draw.between(-200, 600);
         Mode mode = chance.oneIn(8) ? Mode.ADVISE : chance.pick(List.of(Mode.REPAIR, Mode.ON, Mode.ON));
-        List<FleetPlan.Cargo> cargo = Stream.generate(() -> new FleetPlan.Cargo(lopsided(), draw.between(2_000, 12_000), chance.oneIn(3) ? 3_000 : 0))
+        List<FleetPlan.Cargo> cargo = Stream.generate(
+                        () -> new FleetPlan.Cargo(lopsided(), draw.between(2_000, 12_000), chance.oneIn(3) ? 3_000 : 0))
                 .limit(draw.between(2, 3))
                 .toList();
         int silenceMs = mode.demotes() && plan.shape().times().unresponsiveMs() > 0 ? SILENCE_MS : 0;
         long lastMs = added.stream().mapToLong(TimedFault::atMs).max().orElse(0);
         return plan.withShape(draw.shape())
-                .withFaults(plan.faults().stream().map(timed -> later(timed, laterMs)).toList())
+                .withFaults(plan.faults().stream()
+                        .map(timed -> later(timed, laterMs))
+                        .toList())
                 .withMoreFaults(added)
                 .withLengthMs(Math.max(plan.lengthMs() + laterMs, lastMs + 1))
-                .withAutopilot(Optional.of(new AutopilotPlan(mode, GONE_MS, SETTLE_MS, draw.between(3_000, 20_000), silenceMs, 0)))
+                .withAutopilot(Optional.of(
+                        new AutopilotPlan(mode, GONE_MS, SETTLE_MS, draw.between(3_000, 20_000), silenceMs, 0)))
                 .withFleet(Optional.of(new FleetPlan(spares, DISK_BYTES, chance.oneIn(8), cargo)));
     }
 
@@ -166,7 +172,10 @@ final class AutopilotMix {
                 }
             }
             case 7 -> add(atMs, chance.oneIn(2) ? MoveRequest.Alter.CANCEL : MoveRequest.Plain.RESIGN);
-            case 8 -> add(atMs - Math.min(atMs, SETTLE_MS), new ClockFault.WallJump(Target.Role.CONTROLLER, draw.between(-5_000, 10_000)));
+            case 8 ->
+                add(
+                        atMs - Math.min(atMs, SETTLE_MS),
+                        new ClockFault.WallJump(Target.Role.CONTROLLER, draw.between(-5_000, 10_000)));
             default -> add(atMs, new MoveRequest.Reassign(List.of(id, id % founders + 1), 0));
         }
     }

@@ -65,7 +65,8 @@ public final class FaultText {
         for (OperatorRequest.Plain request : OperatorRequest.Plain.values()) {
             readers.put(request.text(), w -> request);
         }
-        readers.put("autopilot-mode", w -> new OperatorRequest.AutopilotMode(w.oneOf(Mode.values(), AutopilotPlan::word)));
+        readers.put(
+                "autopilot-mode", w -> new OperatorRequest.AutopilotMode(w.oneOf(Mode.values(), AutopilotPlan::word)));
         readers.put("deletions", FaultText::deletions);
         readers.put("reassign", FaultText::reassign);
         readers.put("reassign-all", w -> new MoveRequest.ReassignAll(reassign(w)));

@@ -25,7 +25,8 @@ public record FleetPlan(int spares, int diskBytes, boolean pinned, List<Cargo> c
      */
     public record Cargo(List<Integer> replicas, int bytes, int rate) {
         private String text() {
-            return " cargo on " + replicas.stream().map(Object::toString).collect(Collectors.joining(" ")) + " bytes " + bytes + " rate " + rate;
+            return " cargo on " + replicas.stream().map(Object::toString).collect(Collectors.joining(" ")) + " bytes "
+                    + bytes + " rate " + rate;
         }
 
         private static Cargo read(Words words) {
@@ -43,11 +44,20 @@ public record FleetPlan(int spares, int diskBytes, boolean pinned, List<Cargo> c
 
     /** Whether the cargo is all the traffic of that plan, and nothing happens but drains and elections. */
     public static boolean isSteady(SimPlan plan) {
-        return plan.fleet().isPresent() && plan.faults().stream().map(TimedFault::fault).allMatch(fault -> fault instanceof MoveRequest.AlterBroker || fault == MoveRequest.Plain.ELECT_PREFERRED) && plan.clients().isEmpty() && isPlain(plan);
+        return plan.fleet().isPresent()
+                && plan.faults().stream()
+                        .map(TimedFault::fault)
+                        .allMatch(fault ->
+                                fault instanceof MoveRequest.AlterBroker || fault == MoveRequest.Plain.ELECT_PREFERRED)
+                && plan.clients().isEmpty()
+                && isPlain(plan);
     }
 
     static boolean isPlain(SimPlan plan) {
-        return plan.members().isEmpty() && plan.transactions().isEmpty() && plan.tiering().isEmpty() && plan.mirroring().isEmpty();
+        return plan.members().isEmpty()
+                && plan.transactions().isEmpty()
+                && plan.tiering().isEmpty()
+                && plan.mirroring().isEmpty();
     }
 
     String text() {

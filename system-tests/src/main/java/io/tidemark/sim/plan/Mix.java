@@ -65,32 +65,60 @@ public record Mix(
     /** The same under other rules. */
     public Mix with(SafetyRules otherRules) {
         return new Mix(
-                families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, autopilotOneIn);
+                families,
+                steps,
+                otherRules,
+                truncation,
+                groupsOneIn,
+                transactionsOneIn,
+                tieredOneIn,
+                mirroredOneIn,
+                autopilotOneIn);
     }
 
     /** The same with transactions in one plan in so many. */
     public Mix withTransactionsOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn, autopilotOneIn);
+        return new Mix(
+                families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn, autopilotOneIn);
     }
 
     /** The same with tiered topics in one plan in so many. */
     public Mix withTieredOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, plans, mirroredOneIn, autopilotOneIn);
+        return new Mix(
+                families,
+                steps,
+                rules,
+                truncation,
+                groupsOneIn,
+                transactionsOneIn,
+                plans,
+                mirroredOneIn,
+                autopilotOneIn);
     }
 
     /** The same with a mirror in one plan in so many. */
     public Mix withMirroredOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans, autopilotOneIn);
+        return new Mix(
+                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans, autopilotOneIn);
     }
 
     /** The same with a fleet in one plan in so many. */
     public Mix withAutopilotOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, plans);
+        return new Mix(
+                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, plans);
     }
 
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
         return new Mix(
-                families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, autopilotOneIn);
+                families,
+                steps,
+                rules,
+                otherTruncation,
+                groupsOneIn,
+                transactionsOneIn,
+                tieredOneIn,
+                mirroredOneIn,
+                autopilotOneIn);
     }
 }

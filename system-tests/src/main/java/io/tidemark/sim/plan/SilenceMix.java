@@ -49,17 +49,23 @@ final class SilenceMix {
             all.add(new TimedFault(draw.chance().nextInt((int) plan.lengthMs()), fault));
         }
         all.sort(Comparator.comparingLong(TimedFault::atMs));
-        return plan.withShape(plan.shape().withUnresponsiveMs(2 * SHORTEST_LIMIT_MS)).withFaults(all);
+        return plan.withShape(plan.shape().withUnresponsiveMs(2 * SHORTEST_LIMIT_MS))
+                .withFaults(all);
     }
 
     private static SimPlan alone(SimPlan plan, Draw draw) {
         ClusterShape shape = plan.shape();
         List<TimedFault> all = new ArrayList<>(opening(draw, shape.brokers()));
         boolean hangs = all.get(0).fault() instanceof ProcessFault.Hang;
-        long aloneMs = Math.max(FIRST_AT_MS + 3L * LIMIT_MS, all.get(all.size() - 1).atMs() + LASTS_MS);
+        long aloneMs =
+                Math.max(FIRST_AT_MS + 3L * LIMIT_MS, all.get(all.size() - 1).atMs() + LASTS_MS);
         plan.faults().forEach(timed -> all.add(new TimedFault(timed.atMs() + aloneMs, timed.fault())));
         ClusterShape.Times times = new ClusterShape.Times(
-                3 * LIMIT_MS, 2 * LIMIT_MS, shape.times().checkpointMs(), shape.times().detection(), 2 * LIMIT_MS);
+                3 * LIMIT_MS,
+                2 * LIMIT_MS,
+                shape.times().checkpointMs(),
+                shape.times().detection(),
+                2 * LIMIT_MS);
         FlushMode flush = hangs ? FlushMode.SYNC : shape.flush();
         return plan.withLengthMs(plan.lengthMs() + aloneMs)
                 .withShape(new ClusterShape(
@@ -86,7 +92,9 @@ final class SilenceMix {
             case 4 ->
                 List.of(
                         inRound(0, silence(draw, 3 * LIMIT_MS)),
-                        inRound(10, new OperatorRequest.AutopilotMode(draw.chance().oneIn(2) ? Mode.OFF : Mode.ADVISE)));
+                        inRound(
+                                10,
+                                new OperatorRequest.AutopilotMode(draw.chance().oneIn(2) ? Mode.OFF : Mode.ADVISE)));
             default -> List.of(inRound(0, silence(draw, LASTS_MS)));
         };
     }

@@ -1,7 +1,7 @@
 package io.tidemark.sim.plan;
 
-import io.tidemark.core.config.FlushMode;
 import io.tidemark.client.producer.ProducerConfig.Idempotence;
+import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Acks;
 import io.tidemark.model.AutopilotStatus.Mode;
@@ -56,7 +56,9 @@ final class SlowBrokerMix {
         return plan.withFaults(all)
                 .withMoreFaults(ofOperator(draw, demotedMs, lengthMs))
                 .withLengthMs(lengthMs)
-                .withClients(IntStream.rangeClosed(0, BUSY_CLIENTS).mapToObj(number -> client(number, BUSY_RATE / scale)).toList())
+                .withClients(IntStream.rangeClosed(0, BUSY_CLIENTS)
+                        .mapToObj(number -> client(number, BUSY_RATE / scale))
+                        .toList())
                 .withShape(plan.shape().withUnresponsiveMs(scale * UNRESPONSIVE_MS))
                 .withAutopilot(Optional.of(AutopilotPlan.of(Mode.REPAIR).withSlowMs(THRESHOLD_MS)));
     }
@@ -77,8 +79,11 @@ final class SlowBrokerMix {
         return switch (draw.chance().nextInt(4)) {
             case 0 ->
                 List.of(
-                        new TimedFault(0, new OperatorRequest.MinIsr(draw.shape().brokers())),
-                        new TimedFault(demotedMs, new OperatorRequest.MinIsr(draw.shape().minInsyncReplicas())));
+                        new TimedFault(
+                                0, new OperatorRequest.MinIsr(draw.shape().brokers())),
+                        new TimedFault(
+                                demotedMs,
+                                new OperatorRequest.MinIsr(draw.shape().minInsyncReplicas())));
             case 1 -> List.of(new TimedFault(atMs, new OperatorRequest.AutopilotMode(Mode.ADVISE)));
             default -> List.of();
         };

@@ -77,8 +77,8 @@ public final class Words {
     public Target target() {
         String word = next("a host or a role");
         return Target.parse(word)
-                .orElseThrow(
-                        () -> expected("a host, leader, follower, controller, coordinator, txn-coordinator or receiver", word));
+                .orElseThrow(() -> expected(
+                        "a host, leader, follower, controller, coordinator, txn-coordinator or receiver", word));
     }
 
     /** True if the next word is a host or a role. */

@@ -253,13 +253,14 @@ final class DeletionWorkload {
 
     /** A replica that has lost its end, or is new, may be behind what the others forgot when it had everything. */
     private boolean keepsAllCopies() {
-        return plan.fleet().isEmpty() && plan.faults().stream()
-                .map(TimedFault::fault)
-                .noneMatch(fault -> fault instanceof DiskFault.PowerLoss
-                        || fault instanceof DiskFault.Wipe
-                        || fault instanceof DiskFault.FlipBits
-                        || fault instanceof MoveRequest.Reassign
-                        || fault instanceof MoveRequest.ReassignAll);
+        return plan.fleet().isEmpty()
+                && plan.faults().stream()
+                        .map(TimedFault::fault)
+                        .noneMatch(fault -> fault instanceof DiskFault.PowerLoss
+                                || fault instanceof DiskFault.Wipe
+                                || fault instanceof DiskFault.FlipBits
+                                || fault instanceof MoveRequest.Reassign
+                                || fault instanceof MoveRequest.ReassignAll);
     }
 
     /** To be called when the cluster is healed and its replicas are in sync; lets time pass. */

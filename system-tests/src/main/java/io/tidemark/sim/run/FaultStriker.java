@@ -57,7 +57,12 @@ final class FaultStriker {
     private int cuts;
     private int others;
 
-    FaultStriker(SimWorld world, SimCluster cluster, Optional<TierWorkload> tiers, Optional<MirrorWorkload> mirrors, Optional<Fleet> fleet) {
+    FaultStriker(
+            SimWorld world,
+            SimCluster cluster,
+            Optional<TierWorkload> tiers,
+            Optional<MirrorWorkload> mirrors,
+            Optional<Fleet> fleet) {
         this.fleet = fleet;
         this.tiers = tiers;
         this.mirrors = mirrors;

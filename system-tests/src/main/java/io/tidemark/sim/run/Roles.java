@@ -28,7 +28,8 @@ public final class Roles {
             case FOLLOWER -> follower();
             case RECEIVER ->
                 cluster.checks().partitions().stream()
-                        .flatMap(each -> Objects.requireNonNull(cluster.checks().recorded(each)).movement().adding().stream())
+                        .flatMap(each ->
+                                Objects.requireNonNull(cluster.checks().recorded(each)).movement().adding().stream())
                         .mapToInt(Integer::intValue)
                         .findFirst();
             case COORDINATOR ->

@@ -1,6 +1,5 @@
 package io.tidemark.sim.run;
 
-import java.util.List;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.model.PartitionState;
@@ -12,6 +11,7 @@ import io.tidemark.sim.plan.AutopilotPlan;
 import io.tidemark.sim.plan.OperatorRequest;
 import io.tidemark.sim.plan.SimPlan;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -60,16 +60,18 @@ final class SilenceCheck {
         this.leastGapMs = hourMs * 95 / 100 - 2L * plan.shape().times().sessionMs() / 3;
         this.mayDemote = autopilot.mode().demotes()
                 || plan.faults().stream()
-                        .anyMatch(timed -> timed.fault() instanceof OperatorRequest.AutopilotMode change && change.mode().demotes());
+                        .anyMatch(timed -> timed.fault() instanceof OperatorRequest.AutopilotMode change
+                                && change.mode().demotes());
         this.beganNs = cluster.world().clock().monotonicNs();
     }
 
     /** Lets time pass until the brokers judge each other, while that costs few events. */
     static void warmUp(SimCluster cluster, SimPlan plan) {
-        settings(plan).ifPresent(autopilot -> cluster.run(cluster.settings()
-                .unresponsiveTimeout()
-                .dividedBy(3)
-                .plusMillis((long) WARM_UP_LIMITS * autopilot.silenceMs())));
+        settings(plan)
+                .ifPresent(autopilot -> cluster.run(cluster.settings()
+                        .unresponsiveTimeout()
+                        .dividedBy(3)
+                        .plusMillis((long) WARM_UP_LIMITS * autopilot.silenceMs())));
     }
 
     /** To be called at the moment from which the plan counts its times. */
@@ -122,7 +124,9 @@ final class SilenceCheck {
         cluster.hosts().forEach((id, host) -> {
             Optional<ClusterState> state = Optional.ofNullable(host.process()).flatMap(SimProcess::controllerState);
             if (state.isPresent()) {
-                observe(terms.computeIfAbsent(id, first -> new Term()), state.get().impairments());
+                observe(
+                        terms.computeIfAbsent(id, first -> new Term()),
+                        state.get().impairments());
             } else {
                 terms.remove(id);
             }
@@ -140,21 +144,28 @@ final class SilenceCheck {
     }
 
     private void onDemotion(Term term, int broker, Impairment impairment) {
-        long nowMs = Duration.ofNanos(cluster.world().clock().monotonicNs() - beganNs).toMillis();
+        long nowMs = Duration.ofNanos(cluster.world().clock().monotonicNs() - beganNs)
+                .toMillis();
         String what = "broker " + broker + " is demoted for silence";
         cluster.world().note(() -> what);
         require(mayDemote, "A1: " + what + " in a mode that does not demote");
         require(nowMs >= othersSafeUntilMs || victim.equals(OptionalInt.of(broker)), "A8: " + what + " without cause");
         Long beforeMs = term.demotedAtMsByNonce.put(impairment.processNonce(), nowMs);
-        require(beforeMs == null || nowMs - beforeMs >= leastGapMs, "A9: " + what + " at " + beforeMs + " and at " + nowMs + " ms");
+        require(
+                beforeMs == null || nowMs - beforeMs >= leastGapMs,
+                "A9: " + what + " at " + beforeMs + " and at " + nowMs + " ms");
     }
 
     private void requireReplaced(int broker) {
-        require(!levers.controller().equals(OptionalInt.of(broker)), "A8: silent broker " + broker + " is the controller");
+        require(
+                !levers.controller().equals(OptionalInt.of(broker)),
+                "A8: silent broker " + broker + " is the controller");
         for (PartitionState state : recorded()) {
             boolean leads = state.leader() == broker && state.replicas().size() > 1;
             boolean delays = state.inIsr(broker) && state.isr().size() > state.effectiveMinIsr();
-            require(state.hasLeader() && !leads && !delays, "A8: silent broker " + broker + " is not replaced: " + state);
+            require(
+                    state.hasLeader() && !leads && !delays,
+                    "A8: silent broker " + broker + " is not replaced: " + state);
         }
     }
 
@@ -169,7 +180,8 @@ final class SilenceCheck {
     }
 
     private static boolean isFastDemotion(Impairment impairment) {
-        return impairment.level() == Impairment.Level.UNRESPONSIVE && impairment.reason().startsWith("is silent");
+        return impairment.level() == Impairment.Level.UNRESPONSIVE
+                && impairment.reason().startsWith("is silent");
     }
 
     private static void require(boolean holds, String violation) {

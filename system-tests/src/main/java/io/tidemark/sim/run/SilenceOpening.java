@@ -32,10 +32,14 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
                 || Math.min(times.lagMs(), times.unresponsiveMs()) < 2 * limitMs) {
             return Optional.empty();
         }
-        List<TimedFault> all = plan.faults().stream().sorted(Comparator.comparingLong(TimedFault::atMs)).toList();
+        List<TimedFault> all = plan.faults().stream()
+                .sorted(Comparator.comparingLong(TimedFault::atMs))
+                .toList();
         long atMs = all.get(0).atMs();
         long endMs = Math.min(plan.lengthMs(), atMs + 3L * limitMs);
-        List<TimedFault> faults = all.stream().filter(timed -> timed.atMs() == atMs || timed.atMs() < endMs).toList();
+        List<TimedFault> faults = all.stream()
+                .filter(timed -> timed.atMs() == atMs || timed.atMs() < endMs)
+                .toList();
         SimFault first = faults.get(0).fault();
         if ((faults.size() == 1 && first instanceof NetworkFault.Cut)
                 || isStallOfAll(faults, plan.shape().brokers(), limitMs)
@@ -43,7 +47,8 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
             return Optional.of(new SilenceOpening(atMs, endMs, Optional.empty(), Optional.empty()));
         }
         Optional<Long> modeLeftAtMs = faults.stream()
-                .filter(timed -> timed.fault() instanceof OperatorRequest.AutopilotMode change && !change.mode().demotes())
+                .filter(timed -> timed.fault() instanceof OperatorRequest.AutopilotMode change
+                        && !change.mode().demotes())
                 .map(TimedFault::atMs)
                 .filter(leftAtMs -> 2 * (leftAtMs - atMs) > 3L * limitMs)
                 .findFirst();
@@ -90,7 +95,9 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
         long roundMs = limitMs / 6;
         long pausedAfterMs = faults.get(1).atMs() - faults.get(0).atMs();
         return pause.who() == Target.Role.CONTROLLER
-                && stalled(stall).filter(who -> !roles.broker(who).equals(roles.broker(pause.who()))).isPresent()
+                && stalled(stall)
+                        .filter(who -> !roles.broker(who).equals(roles.broker(pause.who())))
+                        .isPresent()
                 && pause.lastsMs() == 5 * roundMs
                 && pausedAfterMs <= 7 * roundMs
                 && pausedAfterMs + pause.lastsMs() >= stall.lastsMs() + 2 * roundMs;

@@ -35,7 +35,8 @@ final class SlowBrokerCheck {
     /** Checks the run if its plan looks for slow brokers. */
     static void watch(SimCluster cluster, SimPlan plan) {
         if (plan.autopilot().filter(autopilot -> autopilot.slowMs() > 0).isPresent()) {
-            SlowBrokerCheck check = new SlowBrokerCheck(cluster, plan.shape().times().lagMs());
+            SlowBrokerCheck check =
+                    new SlowBrokerCheck(cluster, plan.shape().times().lagMs());
             cluster.world().afterEach(() -> cluster.brokerIds().forEach(check::lookAt));
         }
     }
@@ -48,7 +49,11 @@ final class SlowBrokerCheck {
         SimProcess process = cluster.machine(broker).running();
         ReplicaManager replicas = process.replication().replicas();
         int slow = ((SlowFollowers) replicas.followerTimings()).exclusion().brokerId();
-        String mode = process.metadata().view().policy().configsOf(BrokerPolicy.CLUSTER).getOrDefault("autopilot.mode", "advise");
+        String mode = process.metadata()
+                .view()
+                .policy()
+                .configsOf(BrokerPolicy.CLUSTER)
+                .getOrDefault("autopilot.mode", "advise");
         if (slow != ClusterUpdate.NO_BROKER && List.of("advise", "off").contains(mode)) {
             throw new IllegalStateException("A1: broker " + broker + " excludes broker " + slow + " in mode " + mode);
         }
@@ -65,10 +70,16 @@ final class SlowBrokerCheck {
 
     private void judge(SimProcess process, Partition leader, IsrProposal made, int slow) {
         PartitionState state = leader.state().orElseThrow();
-        List<Integer> staying = made.members().stream().map(IsrProposal.ProposedMember::brokerId).toList();
-        boolean isNeeded = staying.size() < Math.max(2, state.effectiveMinIsr()) || state.movement().isUnderWay();
+        List<Integer> staying = made.members().stream()
+                .map(IsrProposal.ProposedMember::brokerId)
+                .toList();
+        boolean isNeeded = staying.size() < Math.max(2, state.effectiveMinIsr())
+                || state.movement().isUnderWay();
         // The lag may take a read, which must not be the file call that a crash waits for.
-        if (!isNeeded || !state.inIsr(slow) || staying.contains(slow) || cluster.machine(state.leader()).awaitsCrash()) {
+        if (!isNeeded
+                || !state.inIsr(slow)
+                || staying.contains(slow)
+                || cluster.machine(state.leader()).awaitsCrash()) {
             return;
         }
         // A follower that has all records shows no lag, even if it is dead.

@@ -1,6 +1,5 @@
 package io.tidemark.sim.tier;
 
-import io.tidemark.sim.ClusterLevers;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ElectionType;
@@ -9,6 +8,7 @@ import io.tidemark.model.Isolation;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimStore;
@@ -151,9 +151,12 @@ final class WithoutStore {
         Runnable end = store.fail(SimStore.Outage.DOWN, withoutStore);
         cluster.wipe(id);
         if (withoutStore.isEmpty()) {
-            // A new process that becomes the controller elects all leaders anew, and none of them could then open its tier.
+            // A new process that becomes the controller elects all leaders anew, and none of them could then open its
+            // tier.
             ClusterLevers levers = new ClusterLevers(cluster);
-            steps.await("no other broker is the controller", () -> levers.controller().orElse(id) != id);
+            steps.await(
+                    "no other broker is the controller",
+                    () -> levers.controller().orElse(id) != id);
         }
         cluster.start(id);
         steps.await(

@@ -23,7 +23,8 @@ final class AutopilotWatchTest {
     void shouldFindLostReplicasAndEmptyBrokers() {
         assertThat(AutopilotWatch.misplaced(on(1, 2, 3), BROKERS)).isEmpty();
         assertThat(AutopilotWatch.misplaced(on(1, 2), BROKERS)).contains("t/0 is on [1, 2]");
-        assertThat(AutopilotWatch.misplaced(on(1, 2, 9), BROKERS)).containsExactly("t/0 is on [1, 2, 9]", "broker 3 has 0 of 3 replicas");
+        assertThat(AutopilotWatch.misplaced(on(1, 2, 9), BROKERS))
+                .containsExactly("t/0 is on [1, 2, 9]", "broker 3 has 0 of 3 replicas");
         assertThat(AutopilotWatch.misplaced(Metadata.NONE, BROKERS)).isNotEmpty();
     }
 
@@ -32,11 +33,14 @@ final class AutopilotWatchTest {
     void shouldFindWorkThatIsLeft(Duty duty, State state, int moves, int complaints) {
         List<DutyStatus> duties = List.of(new DutyStatus(duty, state, "", "", moves, List.of()));
 
-        assertThat(AutopilotWatch.unfinished(new AutopilotStatus(Mode.ON, 1, List.of(), duties, List.of(), List.of(), List.of()))).hasSize(complaints);
+        assertThat(AutopilotWatch.unfinished(
+                        new AutopilotStatus(Mode.ON, 1, List.of(), duties, List.of(), List.of(), List.of())))
+                .hasSize(complaints);
     }
 
     private static Metadata on(Integer... replicas) {
-        var partition = new Metadata.Partition(0, 1, 0, 0, List.of(replicas), List.of(replicas), List.of(), 2, List.of(), List.of());
+        var partition = new Metadata.Partition(
+                0, 1, 0, 0, List.of(replicas), List.of(replicas), List.of(), 2, List.of(), List.of());
         var topic = new Metadata.Topic("t", ErrorCode.NONE, "", new TreeMap<>(), new TreeMap<>(Map.of(0, partition)));
         return new Metadata("c", 1, 1, 1, new TreeMap<>(), new TreeMap<>(Map.of("t", topic)));
     }

@@ -252,7 +252,9 @@ final class ScheduleTest {
                     .noneMatch(each -> each.family() == Nemesis.Family.OPERATION)
                     .filteredOn(Nemesis::needsAutopilot)
                     .map(Nemesis::toString)
-                    .isEqualTo(IntStream.range(0, 8).mapToObj(i -> i % 2 == 0 ? AutopilotPlan.LOSS : AutopilotPlan.JOIN).toList());
+                    .isEqualTo(IntStream.range(0, 8)
+                            .mapToObj(i -> i % 2 == 0 ? AutopilotPlan.LOSS : AutopilotPlan.JOIN)
+                            .toList());
         }
     }
 

@@ -49,7 +49,8 @@ final class CopiesKeptTest {
         "1234, 12, 0, false, within a leader epoch",
         "12, 12345, 0, false, a new replica is counted on"
     })
-    void shouldFindWritesThatEndangerCopies(String inSync, String replicas, int leaderEpoch, boolean ofAutopilot, String found) {
+    void shouldFindWritesThatEndangerCopies(
+            String inSync, String replicas, int leaderEpoch, boolean ofAutopilot, String found) {
         SortedMap<Integer, RecordedLife> lives = new TreeMap<>();
         ids("1234").forEach(id -> lives.put(id, new RecordedLife(1, 1)));
         PartitionState before = state("1234", inSync, 0, new Movement(ids("34"), ids("12"), 0, List.of()));

@@ -60,7 +60,9 @@ final class AutopilotRunTest {
                 .filter(plan -> plan.fleet().isEmpty())
                 .toList();
 
-        assertThat(others).hasSizeBetween(470, 498).allMatch(plan -> plan.equals(FaultMix.draw(plan.seed(), Mix.ORDINARY.withAutopilotOneIn(0))));
+        assertThat(others)
+                .hasSizeBetween(470, 498)
+                .allMatch(plan -> plan.equals(FaultMix.draw(plan.seed(), Mix.ORDINARY.withAutopilotOneIn(0))));
     }
 
     // Fails if: AutopilotCoverage.missed() ignores a count of 0, or allows nothing for chance
@@ -72,7 +74,10 @@ final class AutopilotRunTest {
 
         Stream.of(AutopilotCoverage.values()).forEach(what -> counts.put(what, 1_000L));
         counts.remove(AutopilotCoverage.REBUILD);
-        assertThat(AutopilotCoverage.missed(counts)).singleElement().asString().startsWith("0 of 1000 fleets with a rebuilt replica");
+        assertThat(AutopilotCoverage.missed(counts))
+                .singleElement()
+                .asString()
+                .startsWith("0 of 1000 fleets with a rebuilt replica");
     }
 
     // Fails if: AutopilotMix gives the autopilot no reason to move
@@ -84,6 +89,10 @@ final class AutopilotRunTest {
 
         assertThat(report.violations()).isEmpty();
         assertThat(report.sum().autopilot())
-                .containsKeys(AutopilotCoverage.REBUILD, AutopilotCoverage.DISK, AutopilotCoverage.FILL, AutopilotCoverage.HELD);
+                .containsKeys(
+                        AutopilotCoverage.REBUILD,
+                        AutopilotCoverage.DISK,
+                        AutopilotCoverage.FILL,
+                        AutopilotCoverage.HELD);
     }
 }

@@ -70,8 +70,7 @@ final class SeedPoolTest {
     @ValueSource(ints = {1, 2})
     void shouldStopAtTheSameSeedWithAnyNumberOfThreads(int threads) {
         // when
-        RunReport report =
-                pool(threads, 2).run(new Seeds(1, 1_000), SeedPoolTest::everyTenthViolates, this::tell);
+        RunReport report = pool(threads, 2).run(new Seeds(1, 1_000), SeedPoolTest::everyTenthViolates, this::tell);
 
         // then
         assertThat(report.violations()).extracting(SeedResult::seed).containsExactly(10L, 20L);
@@ -178,7 +177,7 @@ final class SeedPoolTest {
                         new TreeMap<>(),
                         0,
                         QuotaCounts.NONE,
-                new TreeMap<>(),
+                        new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>()),
                 seed);

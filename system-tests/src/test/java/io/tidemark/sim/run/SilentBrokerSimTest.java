@@ -22,8 +22,7 @@ final class SilentBrokerSimTest {
     @ValueSource(strings = {"isolate X", "pause X", "hang X disk"})
     void shouldReplaceASilentBrokerInTime(String fault) {
         for (String who : List.of("1", "2", "3")) {
-            List<String> trace = runClean(
-                    REPAIR, "length 5s; at 100ms " + fault.replace("X", who) + " for 5s");
+            List<String> trace = runClean(REPAIR, "length 5s; at 100ms " + fault.replace("X", who) + " for 5s");
 
             assertThat(demotions(trace)).containsOnly(who);
         }
@@ -35,7 +34,8 @@ final class SilentBrokerSimTest {
     void shouldDemoteNoOtherBrokerForTheControllersPause() {
         List<String> found = new ArrayList<>();
         for (int stalled = 1; stalled <= 3; stalled++) {
-            String faults = "length 5s; at 100ms hang " + stalled + " disk for 2s; at 1850ms pause controller for 1250ms";
+            String faults =
+                    "length 5s; at 100ms hang " + stalled + " disk for 2s; at 1850ms pause controller for 1250ms";
             runClean(REPAIR, faults);
             violation(REPAIR, "without OWN_PAUSE_IS_NO_SILENCE; " + faults).ifPresent(found::add);
         }
@@ -45,14 +45,16 @@ final class SilentBrokerSimTest {
 
     @Test
     void shouldDemoteNobodyWhenAllStall() {
-        String faults = "length 5s; at 100ms hang 1 disk for 2500ms; at 300ms hang 2 disk for 2500ms; at 600ms hang 3 disk for 2500ms";
+        String faults =
+                "length 5s; at 100ms hang 1 disk for 2500ms; at 300ms hang 2 disk for 2500ms; at 600ms hang 3 disk for 2500ms";
 
         assertThat(demotions(runClean(REPAIR, faults))).isEmpty();
         assertThat(violation(REPAIR, "without SILENT_ONLY_IF_ALONE; " + faults)).contains("A8");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cut 1 -> 2 for 5s", "pause 2 for 1400ms", "hang 2 disk for 1400ms", "hang 2 commands for 5s"})
+    @ValueSource(
+            strings = {"cut 1 -> 2 for 5s", "pause 2 for 1400ms", "hang 2 disk for 1400ms", "hang 2 commands for 5s"})
     void shouldDemoteNobodyFor(String fault) {
         assertThat(demotions(runClean(REPAIR, "length 5s; at 100ms " + fault))).isEmpty();
     }
@@ -78,7 +80,8 @@ final class SilentBrokerSimTest {
         String advise = "advise silence 1500ms";
 
         assertThat(demotions(runClean(advise, ISOLATED))).isEmpty();
-        assertThat(violation(advise, "without ADVICE_DEMOTES_NO_SILENT; " + ISOLATED)).contains("A1");
+        assertThat(violation(advise, "without ADVICE_DEMOTES_NO_SILENT; " + ISOLATED))
+                .contains("A1");
     }
 
     @Test
@@ -87,12 +90,14 @@ final class SilentBrokerSimTest {
 
         assertThat(demotions(runClean(REPAIR, faults + "off"))).containsOnly("2");
         assertThat(demotions(runClean(REPAIR, faults + "advise"))).containsOnly("2");
-        assertThat(violation(REPAIR, "without ADVICE_DEMOTES_NO_SILENT; " + faults + "advise")).contains("A1");
+        assertThat(violation(REPAIR, "without ADVICE_DEMOTES_NO_SILENT; " + faults + "advise"))
+                .contains("A1");
     }
 
     @Test
     void shouldFindASilentLeaderThatStays() {
-        assertThat(violation(REPAIR, "without UNRESPONSIVE_LEADER_REPLACED; " + ISOLATED)).contains("A8");
+        assertThat(violation(REPAIR, "without UNRESPONSIVE_LEADER_REPLACED; " + ISOLATED))
+                .contains("A8");
     }
 
     private static List<String> demotions(List<String> trace) {
@@ -104,7 +109,9 @@ final class SilentBrokerSimTest {
 
     private static List<String> runClean(String autopilot, String faults) {
         Trace trace = Trace.recording();
-        assertThat(new SimRun(plan(autopilot, faults), trace).run().violated()).as(faults).isEmpty();
+        assertThat(new SimRun(plan(autopilot, faults), trace).run().violated())
+                .as(faults)
+                .isEmpty();
         return trace.lines();
     }
 

@@ -1,19 +1,19 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.plan.ClientPlan;
-import io.tidemark.sim.plan.Mix;
-import io.tidemark.sim.plan.FaultMix;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.Trace;
+import io.tidemark.sim.plan.ClientPlan;
+import io.tidemark.sim.plan.FaultMix;
+import io.tidemark.sim.plan.Mix;
 import io.tidemark.sim.plan.PlanText;
 import io.tidemark.sim.plan.SimPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +61,9 @@ final class SlowBrokerRunTest {
     void shouldDrawPlansWhoseClientsFitThoseOfGroups() {
         assertThat(IntStream.range(0, 20_000)
                         .mapToObj(seed -> FaultMix.draw(seed, Mix.ORDINARY))
-                        .filter(plan -> plan.autopilot().filter(autopilot -> autopilot.slowMs() > 0).isPresent())
+                        .filter(plan -> plan.autopilot()
+                                .filter(autopilot -> autopilot.slowMs() > 0)
+                                .isPresent())
                         .filter(plan -> !plan.members().isEmpty())
                         .findFirst()
                         .orElseThrow()
@@ -74,10 +76,15 @@ final class SlowBrokerRunTest {
     private static List<String> inSyncSets(String statements) {
         SimRun run = new SimRun(plan(statements), Trace.OFF);
         List<String> sets = new ArrayList<>();
-        run.cluster().world().afterEach(() -> Optional.ofNullable(run.cluster().checks().recorded(new TopicPartition("sim", 2)))
-                .map(state -> state.isrIds().stream().sorted().map(String::valueOf).collect(Collectors.joining()))
-                .filter(set -> sets.isEmpty() || !set.equals(sets.get(sets.size() - 1)))
-                .ifPresent(sets::add));
+        run.cluster()
+                .world()
+                .afterEach(() -> Optional.ofNullable(run.cluster().checks().recorded(new TopicPartition("sim", 2)))
+                        .map(state -> state.isrIds().stream()
+                                .sorted()
+                                .map(String::valueOf)
+                                .collect(Collectors.joining()))
+                        .filter(set -> sets.isEmpty() || !set.equals(sets.get(sets.size() - 1)))
+                        .ifPresent(sets::add));
         assertThat(run.run()).isInstanceOf(RunResult.Clean.class);
         return sets;
     }

@@ -22,7 +22,10 @@ public final class AutopilotPage {
     private AutopilotPage(Context context) {
         this.context = context;
         this.status = context.sampling()
-                .onDemand(PERIOD, "the autopilot's status", unused -> context.admin().describeAutopilot(false).join());
+                .onDemand(
+                        PERIOD,
+                        "the autopilot's status",
+                        unused -> context.admin().describeAutopilot(false).join());
     }
 
     public static void addTo(Context context) {
@@ -42,7 +45,8 @@ public final class AutopilotPage {
 
     private Page show(Request request) {
         Sample<AutopilotStatus> sample = status.get(SECTION);
-        String command = context.changes().areAllowed() ? "" : context.commands().line(setMode("MODE"));
+        String command =
+                context.changes().areAllowed() ? "" : context.commands().line(setMode("MODE"));
         return sample.find()
                 .map(found -> Page.of(
                         SECTION, SECTION.label(), "autopilot", AutopilotView.of(request, found, command), sample))

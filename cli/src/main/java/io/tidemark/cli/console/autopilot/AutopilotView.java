@@ -33,10 +33,18 @@ record AutopilotView(AutopilotStatus source, String command, Pager pager) {
     record DutyRow(String name, String purpose, Status status, String moves, DutyStatus duty) {}
 
     /** @param page of the reassignment; null for a broker */
-    record DecisionRow(String id, String time, String subject, @Nullable Link page, Decision decision) {}
+    record DecisionRow(
+            String id,
+            String time,
+            String subject,
+            @Nullable Link page,
+            Decision decision) {}
 
     static AutopilotView of(Request request, AutopilotStatus status, String command) {
-        return new AutopilotView(status, command, Pager.of(request, "page", Pager.ROWS, status.history().size()));
+        return new AutopilotView(
+                status,
+                command,
+                Pager.of(request, "page", Pager.ROWS, status.history().size()));
     }
 
     Status mode() {

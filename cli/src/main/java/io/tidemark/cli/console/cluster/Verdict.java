@@ -115,7 +115,8 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case BROKER_SILENT, BROKER_UNRESPONSIVE ->
                 new Advice("Broker does not respond", "Check the network to it, then its disks and its log.", "");
             case BROKER_SLOW ->
-                new Advice("Slow broker", "Check its disks, CPU and network. It returns by itself once it keeps up.", "");
+                new Advice(
+                        "Slow broker", "Check its disks, CPU and network. It returns by itself once it keeps up.", "");
             case NO_CONTROLLER ->
                 new Advice("No controller", "Check ZooKeeper. Leaders keep serving, but no failure is handled.", "");
             case OFFLINE ->

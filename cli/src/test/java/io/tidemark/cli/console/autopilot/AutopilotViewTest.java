@@ -37,12 +37,16 @@ final class AutopilotViewTest {
         AutopilotStatus status = Statuses.calm(Mode.ADVISE, 1);
 
         assertThat(html(status, "")).contains("<form", "\"advise\" selected").containsOnlyOnce("selected");
-        assertThat(html(status, "tidemark config set")).contains("tidemark config set").doesNotContain("<form");
+        assertThat(html(status, "tidemark config set"))
+                .contains("tidemark config set")
+                .doesNotContain("<form");
     }
 
     @Test
     void shouldSayWhyThereIsNoReading() {
-        assertThat(html(Statuses.unableToRead(), "")).contains("small heap", "raise it").doesNotContain("1970");
+        assertThat(html(Statuses.unableToRead(), ""))
+                .contains("small heap", "raise it")
+                .doesNotContain("1970");
     }
 
     @Test

@@ -228,6 +228,10 @@ public final class StateMapper {
     private static BrokerPolicy fromWire(io.tidemark.wire.internal.v1.BrokerPolicy wire) {
         SortedMap<Integer, SortedMap<String, String>> configs = new TreeMap<>();
         wire.getOverridesMap().forEach((id, each) -> configs.put(id, new TreeMap<>(each.getConfigsMap())));
-        return new BrokerPolicy(new TreeSet<>(wire.getDrainedList()), new TreeSet<>(wire.getRemovedList()), configs, new TreeSet<>(wire.getEmptiedList()));
+        return new BrokerPolicy(
+                new TreeSet<>(wire.getDrainedList()),
+                new TreeSet<>(wire.getRemovedList()),
+                configs,
+                new TreeSet<>(wire.getEmptiedList()));
     }
 }

@@ -18,7 +18,8 @@ public final class AutopilotService extends AutopilotServiceGrpc.AutopilotServic
     }
 
     @Override
-    public void describeAutopilot(DescribeAutopilotRequest request, StreamObserver<DescribeAutopilotResponse> observer) {
+    public void describeAutopilot(
+            DescribeAutopilotRequest request, StreamObserver<DescribeAutopilotResponse> observer) {
         calls.serve("DescribeAutopilot", api::describe, request, observer);
     }
 }
