@@ -82,7 +82,10 @@ final class RollingUpgradeIT {
 
         // when
         switchTo(current, "--checks=1", "--interval=0s");
-        assertThat(current.json("autopilot", "status", "--output=json", bootstrap).get("mode").getAsString()).isEqualTo("advise");
+        assertThat(current.json("autopilot", "status", "--output=json", bootstrap)
+                        .get("mode")
+                        .getAsString())
+                .isEqualTo("advise");
         current.run("topic", "create", "newer", "-r", "3", "-c", "cleanup.policy=compact", bootstrap);
         released.run("dev", "restart", "1", "--dir", cluster);
         current.run("cluster", "health", "--wait-healthy", "--timeout=120s", bootstrap);

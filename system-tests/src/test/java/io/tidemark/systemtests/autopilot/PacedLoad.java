@@ -40,7 +40,9 @@ final class PacedLoad implements AutoCloseable {
 
     PacedLoad(List<Endpoint> bootstrap, String topic, int count) {
         this.bootstrap = bootstrap;
-        this.partitions = IntStream.range(0, count).mapToObj(number -> new TopicPartition(topic, number)).toList();
+        this.partitions = IntStream.range(0, count)
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
         this.producer = Tidemark.producer(ProducerConfig.of(bootstrap));
         this.running = thread.scheduleWithFixedDelay(this::round, 0, 500, TimeUnit.MILLISECONDS);
     }
@@ -66,7 +68,10 @@ final class PacedLoad implements AutoCloseable {
             long left = rounds() * partitions.size();
             while (left > 0) {
                 List<ConsumerRecord> records = consumer.poll(Duration.ofSeconds(30));
-                assertThat(records).isNotEmpty().allMatch(each -> value(each.offset()).equals(each.record().value()));
+                assertThat(records)
+                        .isNotEmpty()
+                        .allMatch(each ->
+                                value(each.offset()).equals(each.record().value()));
                 left -= records.size();
             }
         }
@@ -82,7 +87,9 @@ final class PacedLoad implements AutoCloseable {
     private void round() {
         for (TopicPartition each : partitions) {
             var record = new ProducerRecord(each.topic(), each.partition(), null, null, value(rounds()), List.of());
-            producer.send(record, (written, offset, failure) -> Optional.ofNullable(failure).ifPresent(failures::add));
+            producer.send(
+                    record,
+                    (written, offset, failure) -> Optional.ofNullable(failure).ifPresent(failures::add));
         }
         rounds.incrementAndGet();
         readers.forEach(reader -> reader.poll(Duration.ofMillis(1)));

@@ -103,7 +103,9 @@ final class SelfBalancingIT {
         patiently().until(() -> !moves().isEmpty() && isIdle());
 
         for (Metadata.Topic topic : metadata().topics().values()) {
-            List<Integer> replicas = topic.partitions().values().stream().flatMap(each -> each.replicas().stream()).toList();
+            List<Integer> replicas = topic.partitions().values().stream()
+                    .flatMap(each -> each.replicas().stream())
+                    .toList();
             double share = Collections.frequency(replicas, 4) * 4.0 / replicas.size();
             System.out.printf("the new broker has %.2f of its share of %s%n", share, topic.name());
             assertThat(share).isBetween(0.9, 1.1);
@@ -112,7 +114,8 @@ final class SelfBalancingIT {
 
     private void relieveADisk() throws IOException {
         patiently().until(() -> disk().deletingBytes() == 0);
-        try (var ballast = new RandomAccessFile(home(1).resolve(SmallDiskBroker.BALLAST).toFile(), "rw")) {
+        try (var ballast =
+                new RandomAccessFile(home(1).resolve(SmallDiskBroker.BALLAST).toFile(), "rw")) {
             ballast.setLength(disk().usableBytes() - SmallDiskBroker.DISK_BYTES * 15 / 100);
         }
         patiently().until(() -> disk().deletingBytes() > 0);
@@ -163,13 +166,15 @@ final class SelfBalancingIT {
 
     private long[] sent() {
         return IntStream.rangeClosed(1, 4)
-                .mapToLong(id -> led(id).mapToLong(copy -> copy.readBytes() + 2 * copy.endPosition()).sum())
+                .mapToLong(id -> led(id).mapToLong(copy -> copy.readBytes() + 2 * copy.endPosition())
+                        .sum())
                 .toArray();
     }
 
     private Stream<BrokerReplicas.Replica> led(int broker) {
         return report(broker).replicas().stream()
-                .filter(copy -> copy.role() == BrokerReplicas.Role.LEADER && copy.partition().topic().equals("orders"));
+                .filter(copy -> copy.role() == BrokerReplicas.Role.LEADER
+                        && copy.partition().topic().equals("orders"));
     }
 
     private BrokerReplicas.Directory disk() {
@@ -177,7 +182,8 @@ final class SelfBalancingIT {
     }
 
     private BrokerReplicas report(int broker) {
-        return admin.describeReplicas(cluster.bootstrapEndpoints().get(broker - 1)).join();
+        return admin.describeReplicas(cluster.bootstrapEndpoints().get(broker - 1))
+                .join();
     }
 
     private Metadata metadata() {
@@ -185,7 +191,9 @@ final class SelfBalancingIT {
     }
 
     private List<ReassignmentStatus.Move> moves() {
-        return admin.listReassignments().join().stream().flatMap(each -> each.moves().stream()).toList();
+        return admin.listReassignments().join().stream()
+                .flatMap(each -> each.moves().stream())
+                .toList();
     }
 
     private long copies() {
@@ -193,17 +201,25 @@ final class SelfBalancingIT {
     }
 
     private boolean isIdle() {
-        return admin.listReassignments().join().stream().allMatch(each -> each.state().hasEnded());
+        return admin.listReassignments().join().stream()
+                .allMatch(each -> each.state().hasEnded());
     }
 
     private void run(String command) {
         String[] arguments = (command + " -b " + cluster.bootstrap()).split(" ", -1);
-        assertThat(io.tidemark.cli.Tidemark.commandLine().execute(arguments)).as(command).isZero();
+        assertThat(io.tidemark.cli.Tidemark.commandLine().execute(arguments))
+                .as(command)
+                .isZero();
     }
 
     private void launch(int id) throws Exception {
-        Path tests = Path.of(SmallDiskBroker.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        Path libraries = Path.of(System.getProperty("tidemark.home"), "lib", "*").toAbsolutePath();
+        Path tests = Path.of(SmallDiskBroker.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        Path libraries =
+                Path.of(System.getProperty("tidemark.home"), "lib", "*").toAbsolutePath();
         brokers.add(new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx" + LocalCluster.DEFAULT_BROKER_HEAP,
