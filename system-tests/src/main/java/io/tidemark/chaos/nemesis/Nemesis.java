@@ -221,12 +221,7 @@ public enum Nemesis {
             case DISK_LOW -> HostFaults.lowerFreeSpace(strike);
             case BIT_FLIP -> HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.flipBit(host, random));
             case TRUNCATE -> HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.truncate(host, random));
-            case SEGMENT_FLIP -> HostFaults.damage(strike, (disks, host) -> disks.flipSegmentBit(host, random));
-            case SEGMENT_CUT -> HostFaults.damage(strike, (disks, host) -> disks.truncateSegment(host, random));
-            case SEALED_FLIP ->
-                HostFaults.damage(strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), random));
-            case SEALED_CUT -> HostFaults.damage(strike, (disks, host) -> disks.cutSealed(host, strike.partition()));
-            case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
+            case SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL -> damageLog(strike);
             case BROKER_LOSS -> HostFaults.lose(strike);
             case BROKER_JOIN -> HostFaults.join(strike);
             case WIPE -> HostFaults.wipe(strike);
@@ -245,6 +240,17 @@ public enum Nemesis {
             case MIRROR_SLOW -> LinkFaults.slowToMirror(strike);
             case MIRROR_PAUSE -> Operations.pauseLink(strike);
         };
+    }
+
+    private Optional<ActiveFault> damageLog(Strike strike) {
+        return HostFaults.damage(strike, (disks, host) -> switch (this) {
+            case SEGMENT_FLIP -> disks.flipSegmentBit(host, strike.random());
+            case SEGMENT_CUT -> disks.truncateSegment(host, strike.random());
+            case SEALED_FLIP -> disks.flipSealedBit(host, strike.partition(), strike.random());
+            case SEALED_CUT -> disks.cutSealed(host, strike.partition());
+            case LOST_TAIL -> disks.loseTail(host, strike.partition());
+            default -> throw new IllegalStateException(this + " damages no log");
+        });
     }
 
     /** The name on the command line and in reports, such as {@code disk-full}. */

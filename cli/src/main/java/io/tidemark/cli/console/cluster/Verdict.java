@@ -20,6 +20,18 @@ import java.util.stream.Stream;
 
 /** The verdict of {@code cluster health} in words: its problems by kind, each with what to do. */
 record Verdict(Status status, String summary, List<Group> groups) {
+    private static final Advice OFFLINE = new Advice(
+                        "Partition offline",
+                        "It can be neither read nor written. Bring back a broker that was in sync:",
+                        "tidemark partition list --offline");
+    private static final Advice UNDER_MIN_ISR = new Advice(
+                        "Too few replicas for acks=all",
+                        "Nothing is committed until a missing replica is back:",
+                        "tidemark partition list --under-min-isr");
+    private static final Advice UNDER_REPLICATED = new Advice(
+                        "Replica out of sync",
+                        "It rejoins by itself once its broker runs and has caught up. Postpone maintenance until then:",
+                        "tidemark partition list --under-replicated");
     private static final Advice DISK_LOW = new Advice(
             "Disk almost full", "Shorten retention, add space or move replicas:", "tidemark broker log-dirs");
     private static final Advice DISAGREEMENT = new Advice(
@@ -119,21 +131,9 @@ record Verdict(Status status, String summary, List<Group> groups) {
                         "Slow broker", "Check its disks, CPU and network. It returns by itself once it keeps up.", "");
             case NO_CONTROLLER ->
                 new Advice("No controller", "Check ZooKeeper. Leaders keep serving, but no failure is handled.", "");
-            case OFFLINE ->
-                new Advice(
-                        "Partition offline",
-                        "It can be neither read nor written. Bring back a broker that was in sync:",
-                        "tidemark partition list --offline");
-            case UNDER_MIN_ISR ->
-                new Advice(
-                        "Too few replicas for acks=all",
-                        "Nothing is committed until a missing replica is back:",
-                        "tidemark partition list --under-min-isr");
-            case UNDER_REPLICATED ->
-                new Advice(
-                        "Replica out of sync",
-                        "It rejoins by itself once its broker runs and has caught up. Postpone maintenance until then:",
-                        "tidemark partition list --under-replicated");
+            case OFFLINE -> OFFLINE;
+            case UNDER_MIN_ISR -> UNDER_MIN_ISR;
+            case UNDER_REPLICATED -> UNDER_REPLICATED;
             case DISK_LOW -> DISK_LOW;
             case OVER_CAPACITY -> new Advice("Too many replicas", "Add a broker, or rebalance under Moves.", "");
             case DISAGREEMENT -> DISAGREEMENT;
