@@ -11,7 +11,7 @@ public enum AutopilotCoverage {
     REBUILD("with a rebuilt replica", 15),
     DISK("with disk relief", 8),
     RACKS("with repaired racks", 3),
-    LEADERS("with tuned leaders", 1),
+    LEADERS("with tuned leaders", 0.5),
     FILL("with a filled broker", 10),
     LOAD("with tuned load", 0.3),
     HELD("with a held copy", 20),
