@@ -1,5 +1,6 @@
 package io.tidemark.replication.partition;
 
+import java.util.concurrent.atomic.LongAdder;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
@@ -63,6 +64,7 @@ public final class Partition {
     private final LeaderAppends appends;
     private final LeaderDeletions deletions;
     private final ConsumerReads consumerReads;
+    private final LongAdder servedBytes = new LongAdder();
     private final ReadPermit readPermit;
     private final ReplicaCompaction compaction;
     private final LongSupplier localBrokerEpoch;
@@ -121,6 +123,11 @@ public final class Partition {
     /** Reads batches and offsets for consumers. */
     public ConsumerReads consumerReads() {
         return consumerReads;
+    }
+
+    /** Of batches in responses to consumers. A read alone does not count: a fetch that waits repeats it. Not part of the API. */
+    public LongAdder servedBytes() {
+        return servedBytes;
     }
 
     /** Where the whole log starts, and what of it is tiered. Not part of the API. */
