@@ -7,6 +7,7 @@ import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.Endpoint;
+import io.tidemark.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
@@ -26,6 +28,7 @@ import java.util.function.Consumer;
 final class InitialMode {
     private static final String KEY = "autopilot.mode";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int MAX_BYTES = 1024;
 
     /** With one of these, a client needs more than the addresses in {@code cluster.json}. */
     private static final List<String> ACCESS_KEYS = List.of("tls.cert.file", "acl.enable", "listeners");
@@ -65,7 +68,21 @@ final class InitialMode {
         if (!Files.exists(file)) {
             return;
         }
-        String mode = Files.readString(file).strip();
+        remembered()
+                .ifPresentOrElse(mode -> set(mode.name(), bootstrap), () -> warn("MODE", file + " did not name a mode"));
+        Files.delete(file);
+    }
+
+    /** Empty if the file is damaged, as it may be after a power loss. That must not fail the start. */
+    Optional<Choice> remembered() {
+        try {
+            return Optional.of(Choice.valueOf(TextFile.read(file, MAX_BYTES).text().strip()));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void set(String mode, List<Endpoint> bootstrap) {
         try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap, PATIENCE))) {
             // An external ZooKeeper may hold a cluster that is older than this directory.
             if (admin.describeCluster().join().topics().isEmpty()
@@ -81,7 +98,6 @@ final class InitialMode {
                     mode,
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         }
-        Files.delete(file);
     }
 
     private static boolean isChosenMode(ConfigEntry entry) {
