@@ -33,10 +33,12 @@ final class MoveListing {
                 : topics.stream()
                         .flatMap(topic -> PartitionKey.of(topic.name(), topic.partitionIndexes()))
                         .collect(Collectors.toSet())::contains;
-        return job.call(
-                        ResourceType.CLUSTER,
-                        AdminRequest.LIST_REASSIGNMENTS,
-                        ListReassignmentsRequest.getDefaultInstance())
+        // A tool names partitions to learn which of their replicas last. It asks for all to see whether it may start a
+        // plan, and the autopilot is no obstacle to that.
+        ListReassignmentsRequest asked = ListReassignmentsRequest.newBuilder()
+                .setIncludeAutopilot(topics != null)
+                .build();
+        return job.call(ResourceType.CLUSTER, AdminRequest.LIST_REASSIGNMENTS, asked)
                 .thenApply(response -> response.getReassignmentsList().stream()
                         .flatMap(reassignment -> reassignment.getMovesList().stream())
                         .filter(move -> !ENDED.contains(move.getStep()))

@@ -18,6 +18,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.api.AdminRequest;
 import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.wire.v1.ListReassignmentsRequest;
 import io.tidemark.wire.v1.MovePartitionsRequest;
 import io.tidemark.wire.v1.MovePartitionsResponse;
 import io.tidemark.wire.v1.PlannedMove;
@@ -123,6 +124,20 @@ final class ReassignmentsTest {
         assertThat(response.topics().get(0).partitions())
                 .containsExactly(new ListPartitionReassignmentsMessages.PartitionResult(
                         0, List.of(3, 2, 1), List.of(3), List.of(1)));
+    }
+
+    // terraform-provider-kafka #157: a fourth replica that nothing explained looked like another replication factor.
+    @Test
+    void shouldListTheAutopilotsMovesOnlyOfNamedPartitions() {
+        rig.decider = request -> ReassignmentsResponse.getDefaultInstance();
+        var topics = List.of(new ListPartitionReassignmentsMessages.Topic("t", List.of(0)));
+
+        rig.ask(ListPartitionReassignmentsMessages.API, new ListPartitionReassignmentsMessages.Request(0, topics));
+        rig.ask(ListPartitionReassignmentsMessages.API, new ListPartitionReassignmentsMessages.Request(0, null));
+
+        assertThat(rig.sent)
+                .extracting(sent -> ((ListReassignmentsRequest) sent).getIncludeAutopilot())
+                .containsExactly(true, false);
     }
 
     @Test
