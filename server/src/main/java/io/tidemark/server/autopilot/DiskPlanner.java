@@ -48,8 +48,8 @@ final class DiskPlanner implements DutyPlanner {
                 .filter(volume -> due.containsKey(volume.name()))
                 .toList();
         if (full.isEmpty()) {
-            return AdviceParts.watching(
-                    reading, describe(over, "is relieved if that lasts for " + AdviceParts.time(settings.settle())));
+            String consequence = "is relieved if that lasts for " + AdviceParts.time(settings.settle());
+            return AdviceParts.watching(reading, describe(reading, over, consequence));
         }
         Map<TopicPartition, List<Integer>> removing = removals(reading);
         List<Steps.Excess> excesses = new ArrayList<>();
@@ -65,7 +65,7 @@ final class DiskPlanner implements DutyPlanner {
                         .forEach(partition -> pinned.add(new Plan.Problem(partition.name(), "its topic is pinned")));
             }
         }
-        List<String> findings = describe(full, "should fall to " + goal + " %");
+        List<String> findings = describe(reading, full, "should fall to " + goal + " %");
         if (excesses.isEmpty()) {
             return AdviceParts.watching(reading, findings);
         }
@@ -153,10 +153,14 @@ final class DiskPlanner implements DutyPlanner {
                 .toList();
     }
 
-    private static List<String> describe(List<Volume> volumes, String consequence) {
-        return volumes.stream()
-                .map(volume -> volume.name() + " is " + percentOf(volume) + " % full and " + consequence)
-                .toList();
+    /** Also names the live brokers without a report, whose disks may be just as full. */
+    private static List<String> describe(Reading reading, List<Volume> volumes, String consequence) {
+        Stream<String> full = volumes.stream()
+                .map(volume -> volume.name() + " is " + percentOf(volume) + " % full and " + consequence);
+        Stream<String> unknown = reading.layout().brokers().keySet().stream()
+                .filter(id -> !reading.reports().containsKey(id))
+                .map(id -> "broker " + id + " has not reported its disks");
+        return Stream.concat(full, unknown).toList();
     }
 
     private static long percentOf(Volume volume) {

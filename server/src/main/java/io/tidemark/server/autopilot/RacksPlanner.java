@@ -5,7 +5,10 @@ import io.tidemark.client.reassign.Plan;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Spreads the partitions that could be in more racks. */
@@ -19,10 +22,15 @@ record RacksPlanner(MoveLimits limits) implements DutyPlanner {
     public Advice advise(Reading reading) {
         Plan plan = limits.steps(reading, duty()).repairRacks();
         int narrow = plan.moves().size() + plan.unsatisfiable().size() + plan.deferred();
-        return AdviceParts.of(
-                plan,
-                narrow == 0 ? List.of() : List.of(AdviceParts.count(narrow, "partition") + " could be in more racks"),
-                "add a broker or disk space in the racks that they lack");
+        long pinned = narrowAndPinned(reading);
+        List<String> findings = new ArrayList<>();
+        if (narrow > 0) {
+            findings.add(AdviceParts.count(narrow, "partition") + " could be in more racks");
+        }
+        if (pinned > 0) {
+            findings.add("autopilot.pinned keeps " + AdviceParts.count(pinned, "partition") + " in too few racks");
+        }
+        return AdviceParts.of(plan, findings, "add a broker or disk space in the racks that they lack");
     }
 
     /** A broker may have come back in another rack. */
@@ -37,7 +45,20 @@ record RacksPlanner(MoveLimits limits) implements DutyPlanner {
                         && racks(layout, move.to()) <= racks(layout, move.from()));
     }
 
-    private static long racks(ClusterLayout layout, List<Integer> brokers) {
+    /** This need not be the operator's choice: a rebuild moves pinned partitions too, if need be into a rack that they have. */
+    private static long narrowAndPinned(Reading reading) {
+        ClusterLayout layout = reading.layout();
+        Set<Integer> live = layout.brokers().keySet();
+        long all = racks(layout, live);
+        return layout.partitions().values().stream()
+                .filter(partition -> reading.pinned().contains(partition.name().topic()))
+                .filter(partition -> !partition.state().isReassigning())
+                .map(partition -> partition.state().replicas())
+                .filter(ids -> all > 1 && live.containsAll(ids) && racks(layout, ids) < Math.min(all, ids.size()))
+                .count();
+    }
+
+    private static long racks(ClusterLayout layout, Collection<Integer> brokers) {
         return brokers.stream()
                 .flatMap(id -> Stream.ofNullable(layout.brokers().get(id)))
                 .map(ClusterLayout.Broker::rack)

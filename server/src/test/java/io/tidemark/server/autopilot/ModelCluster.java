@@ -237,7 +237,7 @@ final class ModelCluster {
                 pinned);
     }
 
-    private Reading next() {
+    Reading next() {
         pass(STEP);
         Reading reading = survey().get();
         planners.observe(reading);

@@ -13,6 +13,7 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.server.autopilot.ModelCluster.Part;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class RepairPlannersTest {
@@ -264,6 +265,35 @@ final class RepairPlannersTest {
         assertThat(cluster.obsolete()).isEmpty();
         cluster.racks.put(2, "b");
         assertThat(cluster.obsolete()).containsExactly("t-1");
+    }
+
+    @Test
+    void shouldSayThatARebuildHasLeftAPinnedPartitionInTooFewRacks() {
+        var cluster = new ModelCluster("aab");
+        cluster.add("pinned", 1, MB, 1, 3);
+        cluster.pinned.add("pinned");
+        assertThat(cluster.advise(Duty.RACKS).reason()).isEmpty();
+        cluster.lose(3);
+        cluster.run(1);
+        cluster.join("b");
+
+        DutyPlanner.Advice advice = cluster.advise(Duty.RACKS);
+
+        assertThat(lines(advice.plan())).isEmpty();
+        assertThat(advice.reason()).isEqualTo("autopilot.pinned keeps 1 partition in too few racks");
+    }
+
+    @Test
+    void shouldNameALiveBrokerWhoseDisksAreUnknown() {
+        var cluster = new ModelCluster("---");
+        cluster.stop(3);
+        Reading all = cluster.next();
+        var reports = new TreeMap<>(all.reports());
+        reports.remove(2);
+        var partial = new Reading(all.nanos(), all.wallMs(), all.view(), all.layout(), reports, all.pinned());
+
+        assertThat(cluster.planner(Duty.DISK).advise(partial).reason())
+                .isEqualTo("broker 2 has not reported its disks");
     }
 
     private static ModelCluster withFullDisk() {
