@@ -79,14 +79,14 @@ final class SlowBrokers {
             return impairments;
         }
         SlowVerdict.Slow slow = found.get();
-        String reason = "is slow: leaders " + slow.reporters() + " found it over "
+        String reason = "leaders " + slow.reporters() + " found it over "
                 + settings.slow().toMillis() + " ms behind their other followers";
         boolean demotes = settings.mode().demotes();
         publish(List.of(new Verdict(slow.brokerId(), Verdict.Kind.SLOW, demotes, reason)));
         SortedMap<Integer, Impairment> all = new TreeMap<>(impairments);
         Impairment other = all.get(slow.brokerId());
         if (demotes && (other == null || other.level() == Impairment.Level.RECOVERING)) {
-            all.put(slow.brokerId(), new Impairment(slow.processNonce(), Impairment.Level.SLOW, reason));
+            all.put(slow.brokerId(), new Impairment(slow.processNonce(), Impairment.Level.SLOW, "is slow: " + reason));
         }
         return all;
     }
@@ -99,7 +99,7 @@ final class SlowBrokers {
             LOG.info("broker {} no longer counts as slow", published.get(0).brokerId());
         } else {
             Verdict slow = latest.get(0);
-            LOG.warn("broker {} {}{}", slow.brokerId(), slow.reason(), slow.demoted() ? "" : " (advice only)");
+            LOG.warn("broker {} is slow: {}{}", slow.brokerId(), slow.reason(), slow.demoted() ? "" : " (advice only)");
         }
         published = latest;
         verdicts.report(Verdict.Kind.SLOW, latest);

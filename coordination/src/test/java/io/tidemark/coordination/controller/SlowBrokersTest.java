@@ -52,7 +52,7 @@ final class SlowBrokersTest {
                         3,
                         Verdict.Kind.SLOW,
                         true,
-                        "is slow: leaders [1, 2] found it over 100 ms behind their other followers"));
+                        "leaders [1, 2] found it over 100 ms behind their other followers"));
     }
 
     // Cruise Control #1142: an idle broker counted as slow. Without enough samples there is no verdict.
