@@ -1,7 +1,5 @@
 package io.tidemark.cli.demo;
 
-import static org.awaitility.Awaitility.await;
-
 import io.tidemark.cli.autopilot.AutopilotReport;
 import io.tidemark.cli.demo.SelfHealingReport.Scene;
 import io.tidemark.cli.dev.LocalCluster;

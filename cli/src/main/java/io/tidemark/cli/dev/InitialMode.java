@@ -69,14 +69,16 @@ final class InitialMode {
             return;
         }
         remembered()
-                .ifPresentOrElse(mode -> set(mode.name(), bootstrap), () -> warn("MODE", file + " did not name a mode"));
+                .ifPresentOrElse(
+                        mode -> set(mode.name(), bootstrap), () -> warn("MODE", file + " did not name a mode"));
         Files.delete(file);
     }
 
     /** Empty if the file is damaged, as it may be after a power loss. That must not fail the start. */
     Optional<Choice> remembered() {
         try {
-            return Optional.of(Choice.valueOf(TextFile.read(file, MAX_BYTES).text().strip()));
+            return Optional.of(
+                    Choice.valueOf(TextFile.read(file, MAX_BYTES).text().strip()));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

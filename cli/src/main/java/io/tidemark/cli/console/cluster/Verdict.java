@@ -21,17 +21,17 @@ import java.util.stream.Stream;
 /** The verdict of {@code cluster health} in words: its problems by kind, each with what to do. */
 record Verdict(Status status, String summary, List<Group> groups) {
     private static final Advice OFFLINE = new Advice(
-                        "Partition offline",
-                        "It can be neither read nor written. Bring back a broker that was in sync:",
-                        "tidemark partition list --offline");
+            "Partition offline",
+            "It can be neither read nor written. Bring back a broker that was in sync:",
+            "tidemark partition list --offline");
     private static final Advice UNDER_MIN_ISR = new Advice(
-                        "Too few replicas for acks=all",
-                        "Nothing is committed until a missing replica is back:",
-                        "tidemark partition list --under-min-isr");
+            "Too few replicas for acks=all",
+            "Nothing is committed until a missing replica is back:",
+            "tidemark partition list --under-min-isr");
     private static final Advice UNDER_REPLICATED = new Advice(
-                        "Replica out of sync",
-                        "It rejoins by itself once its broker runs and has caught up. Postpone maintenance until then:",
-                        "tidemark partition list --under-replicated");
+            "Replica out of sync",
+            "It rejoins by itself once its broker runs and has caught up. Postpone maintenance until then:",
+            "tidemark partition list --under-replicated");
     private static final Advice DISK_LOW = new Advice(
             "Disk almost full", "Shorten retention, add space or move replicas:", "tidemark broker log-dirs");
     private static final Advice DISAGREEMENT = new Advice(
