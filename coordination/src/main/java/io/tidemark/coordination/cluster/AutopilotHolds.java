@@ -71,7 +71,7 @@ final class AutopilotHolds {
                 started.add(id);
             }
         });
-        add("broker-down", holders, id -> !view.isLive(id), "down", "start what is down, or wait for the rebuild");
+        add("broker-down", holders, id -> !view.isLive(id), "down", "start what is down, or see the duty rebuild");
         add("broker-drained", holders, view::isDrained, "drained", "tidemark broker undrain, when the work is done");
         add("broker-impaired", holders, id -> view.impairment(id).isPresent(), "impaired", "tidemark cluster health");
         add(

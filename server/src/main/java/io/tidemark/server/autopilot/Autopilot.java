@@ -198,7 +198,7 @@ final class Autopilot {
         AutopilotStatus status = new AutopilotStatus(
                 view.settings().mode(),
                 reading.map(Reading::wallMs).orElse(0L),
-                view.holds(),
+                current.isOff() ? List.of() : view.holds(),
                 duties,
                 List.of(),
                 current.duties().plan(),

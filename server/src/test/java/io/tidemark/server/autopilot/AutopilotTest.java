@@ -59,7 +59,7 @@ final class AutopilotTest {
             result.accept(state.map(now -> new AutopilotView(
                     now.controllerEpoch(),
                     LiveConfig.autopilot(now.policy()),
-                    List.of(),
+                    List.of(new AutopilotStatus.Hold("broker-started", false, "broker 1 is newly started", "")),
                     new TreeMap<>(),
                     new TreeSet<>(),
                     List.of())));
@@ -88,10 +88,12 @@ final class AutopilotTest {
         long firstMs = after(2, autopilot).readAtMs();
         assertThat(after(59, autopilot).readAtMs()).isEqualTo(firstMs);
         assertThat(after(1, autopilot).readAtMs()).isEqualTo(firstMs + 60_000);
+        assertThat(after(0, autopilot).holds()).hasSize(1);
 
         state = Optional.of(cluster(3, "off"));
         assertThat(autopilot.snapshot()).isEmpty();
         assertThat(after(300, autopilot).readAtMs()).isZero();
+        assertThat(after(0, autopilot).holds()).isEmpty();
     }
 
     @Test
