@@ -1,6 +1,7 @@
 package io.tidemark.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.AutopilotStatus;
@@ -18,8 +19,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +57,7 @@ final class AutopilotRepairIT {
     void shouldRebuildAGoneBrokerAndThenRestartAndRestoreWithoutIt() throws IOException {
         cluster.createTopics(2);
         cluster.run("config set cluster autopilot.mode=repair");
-        cluster.until("it has settled", () -> cluster.holds().isEmpty());
+        until("it has settled", () -> cluster.holds().isEmpty());
         Metadata before = cluster.metadata();
         Map<Integer, Long> held = new TreeMap<>();
         before.brokers().forEach((id, broker) -> held.put(id, bytesOn(broker)));
@@ -63,7 +66,7 @@ final class AutopilotRepairIT {
         int gone = cluster.killOne();
         awaitCopying();
         Duration began = Duration.ofNanos(System.nanoTime() - killedNs);
-        cluster.until(
+        until(
                 "three copies are in sync",
                 () -> cluster.partitions().values().stream()
                         .allMatch(each ->
@@ -102,11 +105,9 @@ final class AutopilotRepairIT {
 
         int second = cluster.killOne();
 
-        cluster.until(
-                "writes stop",
-                () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isUnderMinIsr));
+        until("writes stop", () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isUnderMinIsr));
         Map<TopicPartition, Set<Integer>> onceInSync = new TreeMap<>();
-        cluster.until("both survivors have every partition, and no move is left", () -> {
+        until("both survivors have every partition, and no move is left", () -> {
             Map<TopicPartition, Metadata.Partition> now = cluster.partitions();
             now.forEach((name, state) -> {
                 Set<Integer> copies = onceInSync.computeIfAbsent(name, same -> new TreeSet<>());
@@ -126,7 +127,7 @@ final class AutopilotRepairIT {
 
         cluster.dev(newer, "restart 1");
         cluster.run("config set cluster autopilot.mode=on");
-        cluster.until(
+        until(
                 "only the versions hold it",
                 () -> cluster.holds().equals(List.of("versions")) && fillIs(AutopilotStatus.State.HELD));
         cluster.restartAll(newer);
@@ -135,7 +136,7 @@ final class AutopilotRepairIT {
 
         cluster.restoreZooKeeper();
         List.of(1, 2, 3).forEach(id -> cluster.dev(newer, "restart " + id));
-        cluster.until("only the restore holds it", () -> cluster.holds().equals(List.of("restore")));
+        until("only the restore holds it", () -> cluster.holds().equals(List.of("restore")));
         assertThat(cluster.admin.listReassignments().join()).isEmpty();
 
         cluster.dev(newer, "restart 4");
@@ -172,12 +173,24 @@ final class AutopilotRepairIT {
         cluster.requireWhole();
     }
 
+    private void until(String what, Callable<Boolean> condition) {
+        try {
+            await(what)
+                    .atMost(Duration.ofMinutes(4))
+                    .pollInterval(Duration.ofMillis(250))
+                    .until(condition);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "waited in vain until " + what + ": " + cluster.status() + " " + cluster.partitions(), e);
+        }
+    }
+
     private void leaveBrokerFourEmpty() {
         cluster.admin.drainBroker(4).join();
         cluster.createTopics(2);
         cluster.admin.undrainBroker(4).join();
         cluster.run("config set cluster autopilot.mode=advise");
-        cluster.until("a fill is advised", () -> cluster.holds().isEmpty() && fillIs(AutopilotStatus.State.ADVISED));
+        until("a fill is advised", () -> cluster.holds().isEmpty() && fillIs(AutopilotStatus.State.ADVISED));
     }
 
     private boolean fillIs(AutopilotStatus.State state) {
@@ -185,7 +198,7 @@ final class AutopilotRepairIT {
     }
 
     private void awaitCopying() {
-        cluster.until(
+        until(
                 "a copy begins",
                 () -> cluster.partitions().values().stream().anyMatch(Metadata.Partition::isReassigning));
     }

@@ -1,7 +1,6 @@
 package io.tidemark.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,13 +33,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionTimeoutException;
 
 /** Four real brokers whose autopilot has short times and begins in the mode off, under a light load with acks=all. For one thread. */
 final class PilotedCluster implements AutoCloseable {
     static final Duration GONE = Duration.ofSeconds(5);
     static final Duration SETTLE = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final int PARTITIONS = 4;
 
     final Admin admin;
@@ -195,14 +191,6 @@ final class PilotedCluster implements AutoCloseable {
 
     List<String> holds() {
         return status().holds().stream().map(Hold::kind).toList();
-    }
-
-    void until(String what, Callable<Boolean> condition) {
-        try {
-            await(what).atMost(PATIENCE).pollInterval(Duration.ofMillis(250)).until(condition);
-        } catch (ConditionTimeoutException e) {
-            throw new AssertionError("waited in vain until " + what + ": " + status() + " " + partitions(), e);
-        }
     }
 
     /** Every partition takes a write, and all that was acknowledged is there once. */

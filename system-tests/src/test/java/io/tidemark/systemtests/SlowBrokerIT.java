@@ -83,7 +83,12 @@ final class SlowBrokerIT {
                 .map(Endpoint::parse)
                 .toList();
         try (Admin admin = Tidemark.admin(new Admin.Settings(endpoints, Duration.ofSeconds(20)));
-                TimedLoad load = new TimedLoad(endpoints, "t", PARTITIONS)) {
+                TimedLoad load = new TimedLoad(
+                        endpoints,
+                        "t",
+                        PARTITIONS,
+                        System::nanoTime,
+                        Awaitility.await().atMost(Duration.ofMinutes(2))::until)) {
             delayAll(admin);
             Duration healthy =
                     print("p99, healthy", load.percentile(99, System.nanoTime() + FORGOTTEN.toNanos(), SPAN));
