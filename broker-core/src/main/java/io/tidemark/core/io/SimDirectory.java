@@ -2,6 +2,8 @@ package io.tidemark.core.io;
 
 import io.tidemark.runtime.Randomness;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The names in a simulated directory: as the process sees them, and as the disk is sure to hold them. */
 final class SimDirectory implements SimNode {
-    private final TreeMap<String, SimNode> durable = new TreeMap<>();
+    private final Map<String, SimNode> durable = new LinkedHashMap<>();
     private final List<NameChange> unforced = new ArrayList<>();
-    private final TreeMap<String, SimNode> entries = new TreeMap<>();
+    private final Map<String, SimNode> entries = new LinkedHashMap<>();
 
     @Nullable
     SimNode child(String name) {
@@ -19,7 +21,7 @@ final class SimDirectory implements SimNode {
     }
 
     List<String> names() {
-        return List.copyOf(entries.keySet());
+        return entries.keySet().stream().sorted().toList();
     }
 
     boolean isEmpty() {
@@ -52,7 +54,7 @@ final class SimDirectory implements SimNode {
     /** Some of the unforced changes, here and below, will never reach the disk. */
     void dropSomeChanges(Randomness randomness) {
         unforced.removeIf(change -> randomness.nextInt(2) == 0);
-        for (SimNode node : entries.values()) {
+        for (SimNode node : byName()) {
             if (node instanceof SimDirectory below) {
                 below.dropSomeChanges(randomness);
             }
@@ -71,7 +73,11 @@ final class SimDirectory implements SimNode {
         unforced.clear();
         entries.clear();
         entries.putAll(durable);
-        entries.values().forEach(node -> node.losePower(randomness));
+        byName().forEach(node -> node.losePower(randomness));
+    }
+
+    private Collection<SimNode> byName() {
+        return new TreeMap<>(entries).values();
     }
 
     private record NameChange(

@@ -203,11 +203,15 @@ public final class SimDisk implements Files {
     }
 
     private @Nullable SimNode find(Path path) {
+        String names = text(path);
+        return find(names, names.length());
+    }
+
+    /** Follows the names before {@code end}, where one of them ends. */
+    private @Nullable SimNode find(String names, int end) {
         SimNode current = root;
-        // By its text: to iterate a path makes a path and a string of each name, for each call of a simulated run.
-        String names = path.normalize().toString();
         int from = 0;
-        while (current != null && from < names.length()) {
+        while (current != null && from < end) {
             int slash = names.indexOf('/', from);
             int to = slash < 0 ? names.length() : slash;
             if (to > from) {
@@ -241,26 +245,31 @@ public final class SimDisk implements Files {
     }
 
     private SimFile createdFile(Path path) throws IOException {
-        SimDirectory directory = parent(path);
-        if (find(path) == null) {
-            directory.put(name(path), new SimFile());
+        if (find(path) != null) {
+            return existingFile(path);
         }
-        return existingFile(path);
+        SimFile created = new SimFile();
+        parent(path).put(name(path), created);
+        return created;
     }
 
     private SimDirectory parent(Path path) throws IOException {
-        Path parent = path.normalize().getParent();
-        if (parent == null) {
-            return root;
-        }
-        if (find(parent) instanceof SimDirectory directory) {
+        String names = text(path);
+        if (find(names, names.lastIndexOf('/')) instanceof SimDirectory directory) {
             return directory;
         }
         throw new NoSuchFileException(path.toString());
     }
 
     private static String name(Path path) {
-        return String.valueOf(path.normalize().getFileName());
+        String names = text(path);
+        return names.substring(names.lastIndexOf('/') + 1);
+    }
+
+    /** The normalized path. A path keeps its text, while its other methods parse it and make new paths at each call. */
+    private static String text(Path path) {
+        String text = path.toString();
+        return text.startsWith(".") || text.contains("/.") ? path.normalize().toString() : text;
     }
 
     private void unlink(SimNode node) {
