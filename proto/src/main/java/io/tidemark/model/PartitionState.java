@@ -118,7 +118,12 @@ public record PartitionState(
 
     /** Whether the ISR names the broker, valid or void. */
     public boolean inIsr(int brokerId) {
-        return isr.stream().anyMatch(member -> member.brokerId() == brokerId);
+        for (Member member : isr) {
+            if (member.brokerId() == brokerId) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Broker ids of the ISR, in its order. */

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -16,12 +17,13 @@ import java.util.stream.IntStream;
 final class PropertiesText {
     private static final String VERSION_KEY = "version";
     private static final int VERSION = 1;
+    private static final Pattern VALUE = Pattern.compile("[!-\\[\\]-~]*");
 
     private final Map<String, String> values = new LinkedHashMap<>();
 
     /** Adds a line; the value is of printable ASCII without blanks and backslashes. */
     PropertiesText with(String key, String value) {
-        if (!value.matches("[!-\\[\\]-~]*")) {
+        if (!VALUE.matcher(value).matches()) {
             throw new IllegalArgumentException("invalid value for " + key + ": \"" + value + "\"");
         }
         values.put(key, value);

@@ -6,11 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The keys that belong together in one file or request. Immutable. */
 public final class ConfigDef {
-    private final Map<String, ConfigKey<?>> keys = new TreeMap<>();
+    private final SortedMap<String, ConfigKey<?>> keys;
     private final List<String> otherNames;
 
     /** A wrong value that may hold a secret. */
@@ -23,12 +24,13 @@ public final class ConfigDef {
     }
 
     ConfigDef(List<ConfigKey<?>> keys) {
-        this(keys, List.of());
+        this(new TreeMap<>(), keys, List.of());
     }
 
-    private ConfigDef(List<ConfigKey<?>> keys, List<String> otherNames) {
+    private ConfigDef(SortedMap<String, ConfigKey<?>> known, List<ConfigKey<?>> more, List<String> otherNames) {
+        this.keys = more.isEmpty() ? known : new TreeMap<>(known);
         this.otherNames = otherNames;
-        keys.forEach(key -> this.keys.put(key.name(), key));
+        more.forEach(key -> this.keys.put(key.name(), key));
     }
 
     /** The keys that documentation shows, by name. */
@@ -43,9 +45,7 @@ public final class ConfigDef {
 
     /** These keys and {@code more}. */
     ConfigDef with(List<ConfigKey<?>> more) {
-        List<ConfigKey<?>> all = new ArrayList<>(keys.values());
-        all.addAll(more);
-        return new ConfigDef(all);
+        return new ConfigDef(keys, more, List.of());
     }
 
     /** These keys and {@code more}, which documentation and suggestions leave out. */
@@ -55,7 +55,7 @@ public final class ConfigDef {
 
     /** The same keys, with more names to suggest for an unknown one. */
     ConfigDef suggesting(List<String> names) {
-        return new ConfigDef(List.copyOf(keys.values()), names);
+        return new ConfigDef(keys, List.of(), names);
     }
 
     /** Whether a key has that name, hidden or not. */

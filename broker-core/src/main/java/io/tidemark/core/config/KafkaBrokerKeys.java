@@ -55,6 +55,7 @@ final class KafkaBrokerKeys {
     private static final String OWN_TIERS =
             "tiered storage is built in and sizes itself; remote.store.url names its store";
     private static final Map<String, Rule> RULES = new LinkedHashMap<>();
+    private static final List<String> PREFIXES = new ArrayList<>();
 
     static {
         equivalent("node.id", "broker.id");
@@ -210,10 +211,7 @@ final class KafkaBrokerKeys {
     /** The row with that name, or else the first with a prefix of it. */
     static Optional<Rule> rule(String key) {
         return Optional.ofNullable(RULES.get(key))
-                .or(() -> RULES.keySet().stream()
-                        .filter(name -> name.endsWith("*") && key.regionMatches(0, name, 0, name.length() - 1))
-                        .findFirst()
-                        .map(RULES::get));
+                .or(() -> PREFIXES.stream().filter(key::startsWith).findFirst().map(prefix -> RULES.get(prefix + "*")));
     }
 
     private static void equivalent(String names, String... keys) {
@@ -229,6 +227,11 @@ final class KafkaBrokerKeys {
     }
 
     private static void add(Rule rule, String names) {
-        List.of(names.split("\\s+", -1)).forEach(name -> RULES.put(name, rule));
+        for (String name : names.split("\\s+", -1)) {
+            RULES.put(name, rule);
+            if (name.endsWith("*")) {
+                PREFIXES.add(name.substring(0, name.length() - 1));
+            }
+        }
     }
 }

@@ -160,7 +160,7 @@ public final class KafkaConfigs {
             return Type.BOOLEAN;
         }
         if (form.startsWith("integer") || form.startsWith("milliseconds")) {
-            return key.accepts(Long.toString(Integer.MAX_VALUE + 1L)) || name.endsWith(".ms") ? Type.LONG : Type.INT;
+            return name.endsWith(".ms") || key.accepts(Long.toString(Integer.MAX_VALUE + 1L)) ? Type.LONG : Type.INT;
         }
         return form.startsWith("number") ? Type.DOUBLE : Type.STRING;
     }

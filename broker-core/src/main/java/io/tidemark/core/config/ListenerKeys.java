@@ -41,6 +41,9 @@ final class ListenerKeys {
     private ListenerKeys() {}
 
     static Optional<Parts> split(String name) {
+        if (!name.startsWith(PREFIX)) {
+            return Optional.empty();
+        }
         Matcher parts = FORM.matcher(name);
         return parts.matches()
                 ? Optional.of(new Parts(

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +31,8 @@ public final class LiveConfig {
             ReplicationThrottle.KEYS.with(List.of(CLEANUP_PAUSED)).with(AutopilotKeys.ALL);
 
     /** What the controller reads or sets. */
-    private static final List<ConfigKey<?>> CLUSTER_ONLY =
-            List.of(BrokerKeys.NUM_PARTITIONS, BrokerKeys.DEFAULT_REPLICATION_FACTOR, CLEANUP_PAUSED);
+    private static final ConfigDef CLUSTER_ONLY = new ConfigDef(AutopilotKeys.ALL)
+            .with(List.of(BrokerKeys.NUM_PARTITIONS, BrokerKeys.DEFAULT_REPLICATION_FACTOR, CLEANUP_PAUSED));
 
     /** What overrides of brokers and of the cluster are read with. */
     static final ConfigDef OVERRIDES = BrokerKeys.ALL.withHidden(WITHOUT_FILE.keys());
@@ -42,8 +41,7 @@ public final class LiveConfig {
 
     /** The narrowest source at which a broker's key can be set: BROKER, CLUSTER or FILE. */
     public static Source scope(String key) {
-        if (Stream.concat(CLUSTER_ONLY.stream(), AutopilotKeys.ALL.stream())
-                .anyMatch(each -> each.name().equals(key))) {
+        if (CLUSTER_ONLY.defines(key)) {
             return Source.CLUSTER;
         }
         if (ReplicationThrottle.KEYS.find(key).isPresent()) {

@@ -1,6 +1,5 @@
 package io.tidemark.tiering.format;
 
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +31,7 @@ public record DataName(long baseOffset, Writer writer, long number, boolean isPa
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%020d-%s-%012d%s", baseOffset, writer, number, isPage ? PAGE_SUFFIX : "");
+        return Digits.padded(baseOffset, 20) + "-" + writer + "-" + Digits.padded(number, 12)
+                + (isPage ? PAGE_SUFFIX : "");
     }
 }

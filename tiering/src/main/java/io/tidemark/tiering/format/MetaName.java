@@ -1,6 +1,5 @@
 package io.tidemark.tiering.format;
 
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +44,6 @@ public record MetaName(Writer writer, long number) implements Comparable<MetaNam
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%s-%012d", writer, number);
+        return writer + "-" + Digits.padded(number, 12);
     }
 }

@@ -2,7 +2,6 @@ package io.tidemark.tiering.format;
 
 import io.tidemark.model.TopicId;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,7 +41,7 @@ public record TierKeys(TopicId topicId, int partition) {
 
     /** Sorts before the keys of all data with this base offset, and after those with a lower one. */
     public String beforeData(long baseOffset) {
-        return dataPrefix() + String.format(Locale.ROOT, "%020d", baseOffset);
+        return dataPrefix() + Digits.padded(baseOffset, 20);
     }
 
     /** The names among keys with {@link #metaPrefix()}. Foreign objects are left out, so nothing ever deletes them. */

@@ -1,7 +1,7 @@
 package io.tidemark.tiering.format;
 
 import java.util.Comparator;
-import java.util.Locale;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 
 /**
@@ -44,6 +44,7 @@ public record Writer(int generation, int leaderEpoch, long nonce) implements Com
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%010d-%010d-%016x", generation, leaderEpoch, nonce);
+        return Digits.padded(generation, 10) + "-" + Digits.padded(leaderEpoch, 10) + "-"
+                + HexFormat.of().toHexDigits(nonce);
     }
 }

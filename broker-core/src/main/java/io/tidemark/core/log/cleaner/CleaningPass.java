@@ -240,7 +240,7 @@ final class CleaningPass implements CleanerWork {
             return true;
         }
         Duration untilFreed = log.config().retention().deleteDelay().plus(TIME_TO_UNLINK);
-        waitsLeft = Math.min(untilFreed.dividedBy(WAIT), LONGEST_WAIT.dividedBy(WAIT));
+        waitsLeft = (untilFreed.compareTo(LONGEST_WAIT) < 0 ? untilFreed : LONGEST_WAIT).toNanos() / WAIT.toNanos();
         log.deletions().beforeSwap(begun().snapshot().truncations(), endOffset, stats.forgottenBelow());
         return log.replace(new Replacement(begun().snapshot(), group.segments(), group.endBase())) == Replaced.DONE;
     }

@@ -74,7 +74,7 @@ final class Resync {
 
     private Place search(int from, long before) throws IOException {
         int last = (int) Math.min(limit - (long) RecordBatch.HEADER_BYTES, from + (long) MAX_SEARCH_BYTES);
-        ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES);
+        ByteBuffer window = ByteBuffer.allocate(Math.max(0, Math.min(WINDOW_BYTES, limit - from)));
         int start = from;
         while (start <= last) {
             window.clear().limit(Math.min(WINDOW_BYTES, limit - start));

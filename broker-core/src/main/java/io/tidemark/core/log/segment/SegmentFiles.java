@@ -117,7 +117,7 @@ public final class SegmentFiles {
 
     /** The files that every segment has. */
     public List<Path> all() {
-        return SUFFIXES.stream().map(this::path).toList();
+        return List.of(log(), index(), timeIndex());
     }
 
     /** {@link #all()}, and the abort index if there is one. */
