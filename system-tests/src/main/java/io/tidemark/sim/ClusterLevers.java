@@ -1,6 +1,7 @@
 package io.tidemark.sim;
 
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkNode;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLevers {
     private final SimCluster cluster;
+    private final NodeReader<Decoded<Controller>> controllers =
+            new NodeReader<>((path, text) -> ZkCodec.decodeController(text));
     private @Nullable PartitionState shown;
 
     public ClusterLevers(SimCluster cluster) {
@@ -34,7 +37,7 @@ public final class ClusterLevers {
     public OptionalInt controller() {
         ZkNode node = cluster.zooKeeper().tree().get(ZkPaths.CONTROLLER).value();
         Controller known =
-                node == null ? null : ZkCodec.decodeController(node.data()).value();
+                node == null ? null : controllers.read(ZkPaths.CONTROLLER, node.data()).value();
         return known == null ? OptionalInt.empty() : OptionalInt.of(known.brokerId());
     }
 

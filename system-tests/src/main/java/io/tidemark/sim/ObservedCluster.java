@@ -9,7 +9,9 @@ import io.tidemark.sim.check.Observed;
 import io.tidemark.sim.check.RunningBroker;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,8 @@ final class ObservedCluster implements Observed {
         this.ids = List.copyOf(hosts.keySet());
     }
 
-    private record Running(SimProcess process, LogDirectories logs, long processNonce) implements RunningBroker {
+    private record Running(SimProcess process, LogDirectories logs, long processNonce, Map<Log, CleanerTarget> targets)
+            implements RunningBroker {
         @Override
         public long tasks() {
             return process.threads().tasks();
@@ -45,12 +48,17 @@ final class ObservedCluster implements Observed {
 
         @Override
         public OptionalLong cleanedTo(TopicPartition partition) {
-            for (CleanerTarget target : logs.cleanerTargets()) {
-                if (target.log().partition().equals(partition)) {
-                    return target.checkpoint().offsetOf(partition);
-                }
-            }
-            return OptionalLong.empty();
+            Log log = log(partition);
+            return log == null
+                    ? OptionalLong.empty()
+                    : targets.computeIfAbsent(log, this::target).checkpoint().offsetOf(partition);
+        }
+
+        private CleanerTarget target(Log log) {
+            return logs.cleanerTargets().stream()
+                    .filter(target -> target.log().partition().equals(log.partition()))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
@@ -70,7 +78,7 @@ final class ObservedCluster implements Observed {
         }
         Running known = seen.get(brokerId - 1);
         if (known == null || known.process() != process) {
-            known = new Running(process, logs, process.broker().identity().processNonce());
+            known = new Running(process, logs, process.broker().identity().processNonce(), new LinkedHashMap<>());
             seen.set(brokerId - 1, known);
         }
         return known;

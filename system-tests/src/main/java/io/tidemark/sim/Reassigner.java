@@ -32,6 +32,8 @@ public final class Reassigner {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final SimCluster cluster;
+    private final NodeReader<State> reassignments = new NodeReader<>(
+            (id, text) -> ZkCodec.decodeReassignment(id, text).orThrow().state());
     private final Listener listener;
     private final SortedSet<Integer> everDrained = new TreeSet<>();
     private int asked;
@@ -181,7 +183,7 @@ public final class Reassigner {
                 Objects.requireNonNull(tree.children(ZkPaths.REASSIGNMENTS).value())) {
             ZkNode node =
                     Objects.requireNonNull(tree.get(ZkPaths.reassignment(id)).value());
-            states.put(id, ZkCodec.decodeReassignment(id, node.data()).orThrow().state());
+            states.put(id, reassignments.read(id, node.data()));
         }
         states.values().removeIf(State::hasEnded);
         return states;

@@ -4,6 +4,9 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.coordination.zookeeper.ZkCodec;
+import io.tidemark.coordination.zookeeper.ZkNode;
+import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
@@ -23,9 +26,11 @@ import io.tidemark.sim.check.WrittenInOffice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -63,6 +68,9 @@ public final class SimCluster {
     private final ProcessThreads client;
     private final SortedMap<Integer, SimStream> produces = new TreeMap<>();
     private final SortedMap<Integer, SimHost> hosts = new TreeMap<>();
+    private final List<SimHost> hostsInOrder = new ArrayList<>();
+    private final NodeReader<Map<String, String>> topicConfigs = new NodeReader<>((topic, text) ->
+            Collections.unmodifiableMap(ZkCodec.decodeTopicConfig(topic, text).orThrow()));
     private final AckedRecords acked;
     private final RunChecks checks;
     private final ReplicaNotes notes;
@@ -92,6 +100,7 @@ public final class SimCluster {
         for (int id = 1; id <= brokers; id++) {
             SimHost host = new SimHost(id, around, watchdog);
             hosts.put(id, host);
+            hostsInOrder.add(host);
             produces.put(id, network.open(MessageKind.PRODUCE, client, host));
         }
         this.notes = new ReplicaNotes(world);
@@ -147,6 +156,12 @@ public final class SimCluster {
 
     public SimZooKeeper zooKeeper() {
         return zooKeeper;
+    }
+
+    /** The settings that ZooKeeper has for a topic that exists. */
+    public Map<String, String> topicOverrides(String topic) {
+        ZkNode node = zooKeeper.tree().get(ZkPaths.topicConfig(topic)).value();
+        return topicConfigs.read(topic, Objects.requireNonNull(node).data());
     }
 
     /** Its machines, by broker id. */
@@ -597,10 +612,9 @@ public final class SimCluster {
     }
 
     private SimHost host(int id) {
-        SimHost host = hosts.get(id);
-        if (host == null) {
+        if (id < 1 || id > hostsInOrder.size()) {
             throw new IllegalArgumentException("no broker " + id);
         }
-        return host;
+        return hostsInOrder.get(id - 1);
     }
 }

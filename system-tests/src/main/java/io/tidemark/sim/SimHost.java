@@ -41,6 +41,10 @@ public final class SimHost implements NetworkPeer {
     private final SimSurroundings around;
     private final Watchdog watchdog;
     private final SortedMap<String, String> overrides = new TreeMap<>();
+
+    /** Null until a process has started with these overrides. */
+    private @Nullable BrokerConfig config;
+
     private final FaultPlan faults = new FaultPlan();
     private final DiskGauge gauge = new DiskGauge();
 
@@ -68,6 +72,7 @@ public final class SimHost implements NetworkPeer {
     /** Edits the broker's file; its next process reads it. */
     public void configure(String key, Object value) {
         overrides.put(key, value.toString());
+        config = null;
     }
 
     @Override
@@ -170,7 +175,9 @@ public final class SimHost implements NetworkPeer {
         threads.jumpWall(clockError);
         acceptEmptyDirectory();
         SimEnvironment.Disk own = new SimEnvironment.Disk(bootId(), files(threads), () -> slowness, () -> hasSlowIo);
-        BrokerConfig config = around.settings().brokerConfig(id, logDirectory(), overrides);
+        if (config == null) {
+            config = around.settings().brokerConfig(id, logDirectory(), overrides);
+        }
         SimProcess started = new SimProcess(around, config, threads, endpoint(), own, new Ends());
         occupant = started;
         threads.enter(started::start);

@@ -3,11 +3,11 @@ package io.tidemark.sim;
 import io.tidemark.coordination.broker.PeerProbe.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNetwork {
     private final SimWorld world;
-    private final SortedMap<Integer, SortedMap<Integer, SimLink>> links = new TreeMap<>();
+    private final Map<Integer, Map<Integer, SimLink>> links = new LinkedHashMap<>();
     private final Set<Outstanding> outstanding = new LinkedHashSet<>();
     private final List<Firewall> firewalls = new ArrayList<>();
 
@@ -194,7 +194,7 @@ public final class SimNetwork {
     }
 
     SimLink link(int from, int to) {
-        SortedMap<Integer, SimLink> byTarget = links.computeIfAbsent(from, source -> new TreeMap<>());
+        Map<Integer, SimLink> byTarget = links.computeIfAbsent(from, source -> new LinkedHashMap<>());
         SimLink known = byTarget.get(to);
         if (known == null) {
             known = new SimLink(world, from, to, kind -> isBlocked(from, to, kind));

@@ -1,13 +1,13 @@
 package io.tidemark.sim.check;
 
 import io.tidemark.model.TopicPartition;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** No log is cleaned further than the highest high watermark that this replica ever had. */
 final class CleanedBelowHighWatermark implements Invariant {
-    private final SortedMap<TopicPartition, SortedMap<Integer, Long>> highest = new TreeMap<>();
+    private final Map<TopicPartition, Map<Integer, Long>> highest = new LinkedHashMap<>();
 
     @Override
     public String name() {
@@ -17,7 +17,7 @@ final class CleanedBelowHighWatermark implements Invariant {
     @Override
     public void afterEvent(Look look) {
         for (ReplicaMirror mirror : look.changed()) {
-            SortedMap<Integer, Long> marks = highest.computeIfAbsent(mirror.partition(), unseen -> new TreeMap<>());
+            Map<Integer, Long> marks = highest.computeIfAbsent(mirror.partition(), unseen -> new LinkedHashMap<>());
             // Cleaning changes nothing by which a replica is looked at: it was done under the mark before this one.
             long bound = marks.getOrDefault(mirror.brokerId(), mirror.highWatermark());
             marks.merge(mirror.brokerId(), mirror.highWatermark(), Math::max);

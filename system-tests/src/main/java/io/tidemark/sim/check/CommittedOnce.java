@@ -2,16 +2,16 @@ package io.tidemark.sim.check;
 
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * What any replica shows below its high watermark at an offset is the same on all and for ever (I2, I5, I15). Whoever shows it first
  * commits it: so this runs before the invariants that ask who has what was committed.
  */
 final class CommittedOnce implements Invariant {
-    private final SortedMap<TopicPartition, SortedMap<Integer, Shown>> shown = new TreeMap<>();
+    private final Map<TopicPartition, Map<Integer, Shown>> shown = new LinkedHashMap<>();
 
     private static final class Shown {
         private int generation = -1;
@@ -38,7 +38,7 @@ final class CommittedOnce implements Invariant {
     }
 
     private void check(ReplicaMirror mirror, PartitionState confirmed, Accountable committed) {
-        Shown upTo = shown.computeIfAbsent(mirror.partition(), unseen -> new TreeMap<>())
+        Shown upTo = shown.computeIfAbsent(mirror.partition(), unseen -> new LinkedHashMap<>())
                 .computeIfAbsent(mirror.brokerId(), unseen -> new Shown());
         if (upTo.generation != mirror.generation()) {
             upTo.generation = mirror.generation();

@@ -3,10 +3,10 @@ package io.tidemark.sim.check;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Every valid member of the ISR that ZooKeeper records, and every valid eligible member, holds all that was ever committed (I6, I7,
@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * process that ran before the machine's last disaster.
  */
 final class InSyncHolds implements Invariant {
-    private final SortedMap<TopicPartition, SortedMap<Integer, HeldBatches>> held = new TreeMap<>();
+    private final Map<TopicPartition, Map<Integer, HeldBatches>> held = new LinkedHashMap<>();
 
     @Override
     public String name() {
@@ -55,7 +55,7 @@ final class InSyncHolds implements Invariant {
             return;
         }
         // A mirror restarts at its start offset before its next role, and a crash in that may leave it with nothing.
-        Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new TreeMap<>())
+        Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new LinkedHashMap<>())
                 .computeIfAbsent(member.brokerId(), unseen -> new HeldBatches())
                 .firstMissing(mirror, committed, state.mirror().startOffset());
         if (missing.isPresent()) {

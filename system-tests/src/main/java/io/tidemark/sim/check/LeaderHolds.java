@@ -2,6 +2,8 @@ package io.tidemark.sim.check;
 
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,7 +11,7 @@ import java.util.TreeMap;
 /** Whoever leads in the highest epoch that anybody has led in holds everything that was committed and is not excused (I1, I8, I12). */
 final class LeaderHolds implements Invariant {
     private final SortedMap<TopicPartition, Integer> highest = new TreeMap<>();
-    private final SortedMap<TopicPartition, SortedMap<Integer, HeldBatches>> held = new TreeMap<>();
+    private final Map<TopicPartition, Map<Integer, HeldBatches>> held = new LinkedHashMap<>();
 
     @Override
     public String name() {
@@ -42,7 +44,7 @@ final class LeaderHolds implements Invariant {
             if (view == null || !view.leadsIn(epoch)) {
                 continue;
             }
-            Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new TreeMap<>())
+            Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new LinkedHashMap<>())
                     .computeIfAbsent(mirror.brokerId(), unseen -> new HeldBatches())
                     .firstMissing(mirror, look.accountable(partition), 0);
             if (missing.isPresent()) {

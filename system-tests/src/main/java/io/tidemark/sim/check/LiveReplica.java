@@ -17,6 +17,7 @@ final class LiveReplica implements ReplicaSource {
     private final RunningBroker broker;
     private final TopicPartition partition;
     private final Log log;
+    private @Nullable Partition replica;
 
     LiveReplica(Observed observed, RunningBroker broker, TopicPartition partition, Log log) {
         this.observed = observed;
@@ -30,6 +31,11 @@ final class LiveReplica implements ReplicaSource {
     @SuppressWarnings("ReferenceEquality")
     boolean isOf(RunningBroker now, Log current) {
         return broker == now && log == current;
+    }
+
+    /** Finds the replica whose view, state and restarts are given. To be called whenever the process has run. */
+    void look() {
+        replica = broker.replica(partition);
     }
 
     @Override
@@ -61,25 +67,22 @@ final class LiveReplica implements ReplicaSource {
 
     @Override
     public @Nullable PartitionView view() {
-        Partition replica = broker.replica(partition);
         return replica == null ? null : replica.view();
     }
 
     @Override
     public @Nullable PartitionState state() {
-        Partition replica = broker.replica(partition);
         return replica == null ? null : replica.state().orElse(null);
     }
 
     @Override
     public long cutsBelowHighWatermark() {
-        Partition replica = broker.replica(partition);
-        return replica == null ? 0 : replica.belowHighWatermarkCuts();
+        Partition now = broker.replica(partition);
+        return now == null ? 0 : now.belowHighWatermarkCuts();
     }
 
     @Override
     public long restarts() {
-        Partition replica = broker.replica(partition);
         return replica == null ? 0 : replica.compaction().restarts();
     }
 

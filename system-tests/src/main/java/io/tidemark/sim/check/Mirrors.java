@@ -21,12 +21,12 @@ public final class Mirrors {
     // Hashed, since every event looks up each partition several times.
     private final Map<TopicPartition, SortedMap<Integer, ReplicaMirror>> byPartition = new LinkedHashMap<>();
     private final List<Machine> machines;
-    private final Map<TopicPartition, SortedMap<Integer, LiveReplica>> replicas = new LinkedHashMap<>();
     private final SortedSet<Integer> restarted = new TreeSet<>();
 
     /** What ran on a machine at the last look, and how far it was. */
     private static final class Machine {
         private final int brokerId;
+        private final Map<TopicPartition, Followed> followed = new LinkedHashMap<>();
         private @Nullable RunningBroker process;
         private long tasks;
 
@@ -34,6 +34,8 @@ public final class Mirrors {
             this.brokerId = brokerId;
         }
     }
+
+    private record Followed(ReplicaMirror mirror, LiveReplica replica) {}
 
     Mirrors(Observed observed, Function<TopicPartition, Cleanup> cleanup) {
         this.observed = observed;
@@ -78,7 +80,7 @@ public final class Mirrors {
             if (process != null && (isNew || process.tasks() != machine.tasks)) {
                 machine.tasks = process.tasks();
                 for (TopicPartition partition : partitions) {
-                    follow(process, partition, machine.brokerId, changed);
+                    follow(process, partition, machine, changed);
                 }
             }
             if (isNew && process != null) {
@@ -107,33 +109,33 @@ public final class Mirrors {
         }
     }
 
-    private void follow(RunningBroker process, TopicPartition partition, int brokerId, List<ReplicaMirror> changed) {
+    private void follow(RunningBroker process, TopicPartition partition, Machine machine, List<ReplicaMirror> changed) {
         Log log = process.log(partition);
-        ReplicaMirror mirror = of(partition, brokerId);
+        Followed known = machine.followed.get(partition);
         if (log == null) {
-            if (mirror != null) {
-                mirror.processEnded();
-                mirror.logGone();
+            if (known != null) {
+                known.mirror.processEnded();
+                known.mirror.logGone();
             }
             return;
         }
+        if (known == null || !known.replica.isOf(process, log)) {
+            known = new Followed(
+                    mirror(partition, machine.brokerId), new LiveReplica(observed, process, partition, log));
+            machine.followed.put(partition, known);
+        }
+        known.replica.look();
+        if (known.mirror.follow(known.replica, process.processNonce()) && known.mirror.view() != null) {
+            changed.add(known.mirror);
+        }
+    }
+
+    private ReplicaMirror mirror(TopicPartition partition, int brokerId) {
+        ReplicaMirror mirror = of(partition, brokerId);
         if (mirror == null) {
             mirror = new ReplicaMirror(partition, brokerId, cleanup.apply(partition));
             add(mirror);
         }
-        if (mirror.follow(replica(process, partition, brokerId, log), process.processNonce())
-                && mirror.view() != null) {
-            changed.add(mirror);
-        }
-    }
-
-    private LiveReplica replica(RunningBroker process, TopicPartition partition, int brokerId, Log log) {
-        SortedMap<Integer, LiveReplica> known = replicas.computeIfAbsent(partition, unseen -> new TreeMap<>());
-        LiveReplica replica = known.get(brokerId);
-        if (replica == null || !replica.isOf(process, log)) {
-            replica = new LiveReplica(observed, process, partition, log);
-            known.put(brokerId, replica);
-        }
-        return replica;
+        return mirror;
     }
 }

@@ -65,8 +65,9 @@ public final class ReplicaMirror {
     boolean follow(ReplicaSource now, long nonce) {
         stateBefore = state;
         running = true;
-        hasJustRestarted = now.restarts() > (now == source ? restarts : 0);
+        long restartsBefore = now == source ? restarts : 0;
         restarts = now.restarts();
+        hasJustRestarted = restarts > restartsBefore;
         PartitionView newView = now.view();
         LogEnd newEnd = now.end();
         if (now == source && newView == view && newEnd == logEnd) {

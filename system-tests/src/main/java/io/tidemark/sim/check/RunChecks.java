@@ -283,7 +283,7 @@ public final class RunChecks {
 
     /** A partition that a restore has taken out of ZooKeeper is still on the disks, where a power loss can shorten it. */
     private Collection<TopicPartition> followed() {
-        if (!wasRestored) {
+        if (!wasRestored || states.partitions().containsAll(accountable.keySet())) {
             return states.partitions();
         }
         SortedSet<TopicPartition> all = new TreeSet<>(states.partitions());
@@ -293,9 +293,11 @@ public final class RunChecks {
 
     /** How many committed batches disasters have taken for good, in a way that nobody promised to prevent. */
     public int excused() {
-        return accountable.values().stream()
-                .mapToInt(Accountable::excusedBatches)
-                .sum();
+        int excused = 0;
+        for (Accountable each : accountable.values()) {
+            excused += each.excusedBatches();
+        }
+        return excused;
     }
 
     /** The committed records whose loss is excused, and those that compaction was free to remove for one of them. */

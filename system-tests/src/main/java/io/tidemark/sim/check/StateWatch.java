@@ -10,8 +10,9 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.StateStep.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,8 +27,8 @@ final class StateWatch implements ZkTree.Changes {
 
     private final ZkTree tree;
     private final Disasters moments;
-    private final SortedMap<TopicPartition, PartitionState> recorded = new TreeMap<>();
-    private final SortedMap<TopicPartition, SortedMap<Integer, Long>> epochBegan = new TreeMap<>();
+    private final Map<TopicPartition, PartitionState> recorded = new LinkedHashMap<>();
+    private final Map<TopicPartition, SortedMap<Integer, Long>> epochBegan = new LinkedHashMap<>();
     private final SortedMap<Integer, RecordedLife> lives = new TreeMap<>();
     private final SortedMap<String, TopicText> topics = new TreeMap<>();
     private final SortedSet<TopicPartition> afterUnclean = new TreeSet<>();
@@ -40,6 +41,7 @@ final class StateWatch implements ZkTree.Changes {
     private final SortedSet<TopicPartition> movedByAutopilot = new TreeSet<>();
     private final SortedSet<Long> momentsOfAutopilotsEnds = new TreeSet<>();
     private List<StateStep> steps = new ArrayList<>();
+    private List<TopicPartition> partitions = List.of();
     private int controllerEpoch = -1;
     private boolean livesChanged;
 
@@ -76,15 +78,20 @@ final class StateWatch implements ZkTree.Changes {
         // Also those that the backup lacks: their adoption is an election among all copies.
         afterRecovery.addAll(recorded.keySet());
         recorded.clear();
+        listPartitions();
         lives.clear();
         tree.contents().keySet().forEach(this::node);
         steps = earlier;
         afterRecovery.addAll(recorded.keySet());
     }
 
-    /** Partitions that have a state. */
+    /** Partitions that have a state now, in order. */
     Collection<TopicPartition> partitions() {
-        return Collections.unmodifiableCollection(recorded.keySet());
+        return partitions;
+    }
+
+    private void listPartitions() {
+        partitions = List.copyOf(new TreeSet<>(recorded.keySet()));
     }
 
     /** The state as it is recorded now; null if there is none. */
@@ -163,6 +170,7 @@ final class StateWatch implements ZkTree.Changes {
         ZkContent.Topic topic = topic(name);
         if (topic != null && topic.deleting()) {
             recorded.keySet().removeIf(partition -> partition.topic().equals(name));
+            listPartitions();
         }
     }
 
@@ -175,12 +183,16 @@ final class StateWatch implements ZkTree.Changes {
         ZkContent.Topic topic = topic(partition.topic());
         if (node == null || topic == null || topic.deleting()) {
             recorded.remove(partition);
+            listPartitions();
             return;
         }
         List<Integer> replicas = topic.replicas().getOrDefault(partition.partition(), List.of());
         PartitionState after = ZkCodec.decodePartition(partition, topic.id(), replicas, node.data())
                 .orThrow();
         StateStep step = new StateStep(recorded.put(partition, after), after, controllerEpoch, lives, moments.tick());
+        if (step.before() == null) {
+            listPartitions();
+        }
         epochBegan
                 .computeIfAbsent(partition, unseen -> new TreeMap<>())
                 .putIfAbsent(after.leaderEpoch(), step.moment());

@@ -15,6 +15,7 @@ import io.tidemark.server.api.NotAuthorizedException;
 import io.tidemark.server.api.Responder;
 import io.tidemark.server.mirror.MirrorFeature;
 import io.tidemark.sim.ClusterLevers;
+import io.tidemark.sim.NodeReader;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** An operator's requests, one at a time: none arrives after the next one, as none of a command that has ended does. */
 final class ControllerCalls {
     private final SimCluster cluster;
+    private final NodeReader<MirrorLink> links =
+            new NodeReader<>((name, text) -> ZkCodec.decodeLink(name, text).orThrow());
     private final ClusterLevers levers;
     private final SeededRandomness random;
     private @Nullable ProcessThreads asked;
@@ -96,7 +99,7 @@ final class ControllerCalls {
     Optional<MirrorLink> link(String name) {
         ZkNode node = cluster.zooKeeper().tree().get(ZkPaths.link(name)).value();
         return Optional.ofNullable(node)
-                .map(found -> ZkCodec.decodeLink(name, found.data()).orThrow());
+                .map(found -> links.read(name, found.data()));
     }
 
     private final class SyncCall implements Responder<SyncLinkResponse> {

@@ -9,9 +9,8 @@ import io.tidemark.sim.Topics;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.Violation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * What one wrong clock must not do (I26), judged by the world's clock after each event. The topic keeps its records for days, so no
@@ -23,7 +22,7 @@ final class ClockCheck {
 
     private final SimCluster cluster;
     private final Topics topics;
-    private final SortedSet<TopicPartition> known = new TreeSet<>();
+    private List<TopicPartition> known = List.of();
 
     /** The highest epoch that a partition began with. An adoption leaves a gap, and a later restore raises all partitions above it. */
     private int highestFirstEpoch;
@@ -57,18 +56,21 @@ final class ClockCheck {
     }
 
     private void checkEpoch() {
-        known.retainAll(cluster.checks().partitions());
-        for (TopicPartition partition : cluster.checks().partitions()) {
-            if (known.add(partition)) {
-                PartitionState first = Objects.requireNonNull(cluster.checks().recorded(partition));
-                highestFirstEpoch = Math.max(highestFirstEpoch, first.leaderEpoch());
-            }
+        List<TopicPartition> partitions = List.copyOf(cluster.checks().partitions());
+        if (!partitions.equals(known)) {
+            partitions.stream().filter(partition -> !known.contains(partition)).forEach(this::onCreated);
         }
+        known = partitions;
         long floor = Math.max(highestFirstEpoch, cluster.world().epochFloor());
         PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
         if (state != null && state.leaderEpoch() > floor + MARGIN_MS / 1_000) {
             throw new Violation("FloorsInTime", "I26: the leader epoch was raised to a future time: " + state);
         }
+    }
+
+    private void onCreated(TopicPartition partition) {
+        PartitionState first = Objects.requireNonNull(cluster.checks().recorded(partition));
+        highestFirstEpoch = Math.max(highestFirstEpoch, first.leaderEpoch());
     }
 
     /** A time that is too early makes records and offsets look old to the next leader, and refuses producers. */

@@ -98,7 +98,11 @@ final class FollowerReadCheck implements Racks.Observer {
 
     /** Runs after the cluster's checks, which have then seen what this event committed, unless its process ended in it. */
     void afterEvent() {
-        unchecked.stream().filter(given -> given.broker.process() != null).forEach(this::check);
+        for (Given given : unchecked) {
+            if (given.broker.process() != null) {
+                check(given);
+            }
+        }
         unchecked.clear();
     }
 

@@ -43,7 +43,7 @@ final class FinaleSteps {
         await("no controller takes " + local, () -> {
             cluster.ask(token -> new ClusterEvent.TopicConfigsRequested(token, partition.topic(), local));
             cluster.run(TierSetup.RETENTION_CHECK.multipliedBy(2));
-            return TierSetup.overrides(cluster, partition.topic()).entrySet().containsAll(local.entrySet());
+            return cluster.topicOverrides(partition.topic()).entrySet().containsAll(local.entrySet());
         });
     }
 

@@ -25,6 +25,9 @@ final class TierChecks implements Topics, SimBucket.Observer {
     private final SortedMap<String, TierPlan.Limit> retentions = new TreeMap<>();
     private final SortedMap<TopicPartition, TieredLog> logs = new TreeMap<>();
 
+    /** The partitions among which all tiered ones have their log. */
+    private List<TopicPartition> searched = List.of();
+
     TierChecks(SimCluster cluster, SimBucket bucket, TierPlan plan, Counts counts) {
         this.cluster = cluster;
         this.bucket = bucket;
@@ -39,14 +42,19 @@ final class TierChecks implements Topics, SimBucket.Observer {
         if (spec.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
             cluster.createTopic(spec);
         } else {
-            retentions.put(spec.name(), TierSetup.retentionOf(spec));
+            expect(spec.name(), TierSetup.retentionOf(spec));
             cluster.createTopic(TierSetup.tiered(spec, plan));
         }
     }
 
     /** Somebody else creates the topic, with a tier and without retention. */
     void expect(String topic) {
-        retentions.put(topic, TierPlan.Limit.NONE);
+        expect(topic, TierPlan.Limit.NONE);
+    }
+
+    private void expect(String topic, TierPlan.Limit retention) {
+        retentions.put(topic, retention);
+        searched = List.of();
     }
 
     @Override
@@ -72,14 +80,22 @@ final class TierChecks implements Topics, SimBucket.Observer {
     }
 
     private void afterEvent() {
-        for (TopicPartition partition : cluster.checks().partitions()) {
+        List<TopicPartition> partitions = List.copyOf(cluster.checks().partitions());
+        if (!searched.equals(partitions)) {
+            searched = partitions;
+            addLogs();
+        }
+        logs.values().forEach(TieredLog::afterEvent);
+    }
+
+    private void addLogs() {
+        for (TopicPartition partition : searched) {
             TierPlan.Limit retention = logs.containsKey(partition) ? null : retentions.get(partition.topic());
             if (retention != null) {
                 PartitionState first = Objects.requireNonNull(cluster.checks().recorded(partition));
                 logs.put(partition, new TieredLog(cluster, bucket, first, retention, counts));
             }
         }
-        logs.values().forEach(TieredLog::afterEvent);
     }
 
     @Override

@@ -1,9 +1,6 @@
 package io.tidemark.sim.tier;
 
 import io.tidemark.coordination.cluster.TopicSpec;
-import io.tidemark.coordination.zookeeper.ZkCodec;
-import io.tidemark.coordination.zookeeper.ZkNode;
-import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.sim.SimBucket;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimStore;
@@ -11,8 +8,6 @@ import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.TierSettings;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -86,13 +81,6 @@ public final class TierSetup {
 
     /** Whether ZooKeeper has that override of the topic as true. */
     static boolean isSet(SimCluster cluster, String topic, String key) {
-        return Boolean.parseBoolean(overrides(cluster, topic).get(key));
-    }
-
-    /** As ZooKeeper has them. */
-    static Map<String, String> overrides(SimCluster cluster, String topic) {
-        ZkNode node = Objects.requireNonNull(
-                cluster.zooKeeper().tree().get(ZkPaths.topicConfig(topic)).value());
-        return ZkCodec.decodeTopicConfig(topic, node.data()).orThrow();
+        return Boolean.parseBoolean(cluster.topicOverrides(topic).get(key));
     }
 }

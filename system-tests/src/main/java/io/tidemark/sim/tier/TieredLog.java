@@ -16,12 +16,11 @@ import io.tidemark.sim.excuse.Excuses;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.tiering.format.Manifest;
 import io.tidemark.tiering.format.TierKeys;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ final class TieredLog {
     private final Counts counts;
     private final LogOracle oracle;
     private final StoredTier stored;
-    private final SortedMap<Integer, Seen> seen = new TreeMap<>();
+    private final Map<Integer, Seen> seen = new LinkedHashMap<>();
     private final CommittedBatches committed = new CommittedBatches();
     private final SortedSet<Integer> generationsWithParts = new TreeSet<>();
     private int committedBatches;
@@ -225,7 +224,6 @@ final class TieredLog {
 
     private void check(ReplicaMirror mirror, PartitionView view, PartitionState state, Seen last) {
         int generation = state.tier().generation();
-        long tierEnd = stored.ends().getOrDefault(generation, 0L);
         long start = mirror.startOffset();
         if (start != last.start) {
             checkEvicted(mirror);
@@ -242,6 +240,7 @@ final class TieredLog {
             last.areProducersChecked = checkProducers(mirror);
         }
         if (mirror.leads()) {
+            long tierEnd = stored.ends().getOrDefault(generation, 0L);
             long believed =
                     replica(mirror).map(replica -> replica.tier().endOffset()).orElse(0L);
             if (believed > tierEnd && generation > 0) {
