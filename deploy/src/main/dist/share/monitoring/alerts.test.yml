@@ -22,6 +22,22 @@ tests:
       - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: []}
       - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: a missing broker is emptied at minute 80, and another is lost at minute 100
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_brokers_alive{cluster="a",instance="b1"}', values: 5x59 4x39 3x59}
+      - {series: 'tidemark_controller_brokers_known{cluster="a",instance="b1"}', values: 5x159}
+      - {series: 'tidemark_health_findings{kind="BROKER_GONE",cluster="a",instance="b1"}', values: 0x79 1x79}
+      - {series: 'tidemark_controller_brokers_alive{cluster="a",instance="b2"}', values: 0x159}
+      - {series: 'tidemark_controller_brokers_known{cluster="a",instance="b2"}', values: 0x159}
+      - {series: 'tidemark_health_findings{kind="BROKER_GONE",cluster="a",instance="b2"}', values: 0x159}
+      - {series: 'tidemark_health_findings{kind="BROKER_GONE",cluster="other"}', values: 2x159}
+    promql_expr_test:
+      - {eval_time: 79m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 80m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 100m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 101m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkBrokerUnresponsive
     interval: 1m
     input_series:
@@ -128,6 +144,52 @@ tests:
     promql_expr_test:
       - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkReassignmentBlocked",alertstate="firing"})', exp_samples: []}
       - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkReassignmentBlocked",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  # In the cases of the autopilot, the controller changes at minute 63.
+  - name: TidemarkAutopilotStuck
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="AUTOPILOT_STUCK",instance="b1"}', values: 0x59 1x2 0x96}
+      - {series: 'tidemark_health_findings{kind="AUTOPILOT_STUCK",instance="b2"}', values: 0x62 1x96}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkAutopilotStuck",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkAutopilotStuck",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkAutopilotHeld
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="AUTOPILOT_HELD",instance="b1"}', values: 0x59 1x2 0x96}
+      - {series: 'tidemark_health_findings{kind="AUTOPILOT_HELD",instance="b2"}', values: 0x62 1x96}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkAutopilotHeld",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkAutopilotHeld",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkAutopilotOverdue
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_autopilot_round_overdue_seconds{instance="b1"}', values: 300x59 301x2 0x96}
+      - {series: 'tidemark_autopilot_round_overdue_seconds{instance="b2"}', values: 0x62 301x96}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkAutopilotOverdue",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkAutopilotOverdue",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkBrokerGone
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="BROKER_GONE",instance="b1"}', values: 0x59 1x2 0x96}
+      - {series: 'tidemark_health_findings{kind="BROKER_GONE",instance="b2"}', values: 0x62 1x96}
+    promql_expr_test:
+      - {eval_time: 119m, expr: 'count(ALERTS{alertname="TidemarkBrokerGone",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 120m, expr: 'count(ALERTS{alertname="TidemarkBrokerGone",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkBrokerSlow
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_autopilot_brokers{verdict="slow",instance="b1"}', values: 0x59 1x2 0x96}
+      - {series: 'tidemark_autopilot_brokers{verdict="slow",instance="b2"}', values: 0x62 1x96}
+    promql_expr_test:
+      - {eval_time: 74m, expr: 'count(ALERTS{alertname="TidemarkBrokerSlow",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkBrokerSlow",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
   - name: TidemarkCoordinatorUnavailable
     interval: 1m

@@ -11,8 +11,12 @@ groups:
           summary: "Prometheus cannot scrape broker {{ $labels.instance }}."
           runbook_url: docs/runbooks.md#tidemarkbrokerdown
 
+      # Brokers that the autopilot has emptied do not count. Earlier releases lack their series, so it cannot be a term of a sum.
       - alert: TidemarkBrokerMissing
-        expr: tidemark_controller_brokers_alive < tidemark_controller_brokers_known
+        expr: >-
+          tidemark_controller_brokers_alive < tidemark_controller_brokers_known
+          unless on (cluster) max by (cluster) (tidemark_controller_brokers_known - tidemark_controller_brokers_alive)
+          <= max by (cluster) (tidemark_health_findings{kind="BROKER_GONE"})
         for: 1m
         labels: {severity: page}
         annotations:
@@ -127,6 +131,48 @@ groups:
         annotations:
           summary: "{{ $value }} partition moves are blocked."
           runbook_url: docs/runbooks.md#tidemarkreassignmentblocked
+
+  - name: tidemark-autopilot
+    rules:
+      - alert: TidemarkAutopilotStuck
+        expr: max by (cluster) (tidemark_health_findings{kind="AUTOPILOT_STUCK"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A repair of the autopilot cannot go on."
+          runbook_url: docs/runbooks.md#tidemarkautopilotstuck
+
+      - alert: TidemarkAutopilotHeld
+        expr: max by (cluster) (tidemark_health_findings{kind="AUTOPILOT_HELD"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A repair of the autopilot has long been held."
+          runbook_url: docs/runbooks.md#tidemarkautopilotheld
+
+      - alert: TidemarkAutopilotOverdue
+        expr: max by (cluster) (tidemark_autopilot_round_overdue_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The autopilot's next round is {{ $value | humanizeDuration }} overdue, so it starts no repair."
+          runbook_url: docs/runbooks.md#tidemarkautopilotoverdue
+
+      - alert: TidemarkBrokerGone
+        expr: max by (cluster) (tidemark_health_findings{kind="BROKER_GONE"}) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} brokers are gone and have no replicas left, but were not removed."
+          runbook_url: docs/runbooks.md#tidemarkbrokergone
+
+      - alert: TidemarkBrokerSlow
+        expr: max by (cluster) (tidemark_autopilot_brokers{verdict="slow"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A broker confirms writes much later than the other followers."
+          runbook_url: docs/runbooks.md#tidemarkbrokerslow
 
   - name: tidemark-groups
     rules:
