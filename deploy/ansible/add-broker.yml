@@ -19,12 +19,15 @@
     - name: Set up
       ansible.builtin.import_role: {name: tidemark, tasks_from: main}
 
-    - name: Plan the moves
-      ansible.builtin.command: "{{ tidemark_admin }} reassign plan add-broker {{ tidemark_broker_id }} -f /run/tidemark-plan.json"
-      changed_when: false
-
+    # A move that the autopilot finishes meanwhile makes the plan stale. Status 4 is a refusal, which has started no move.
     - name: Move the replicas
-      ansible.builtin.command: "{{ tidemark_admin }} reassign apply -f /run/tidemark-plan.json --throttle {{ tidemark_throttle }} --yes --wait"
+      ansible.builtin.shell: >-
+        {{ tidemark_admin }} reassign plan add-broker {{ tidemark_broker_id }} -f /run/tidemark-plan.json &&
+        {{ tidemark_admin }} reassign apply -f /run/tidemark-plan.json --throttle {{ tidemark_throttle }} --yes --wait
+      register: moved
+      until: moved.rc != 4
+      retries: 3
+      delay: 3
       changed_when: true
 
     - name: Check the replicas

@@ -1,6 +1,9 @@
 # Renews the certificates of all hosts under the same authority. Brokers load theirs while they run; ZooKeeper is restarted.
+- name: Find the brokers that are gone
+  ansible.builtin.import_playbook: find-gone.yml
+
 - name: Renew the certificates of the brokers
-  hosts: brokers
+  hosts: brokers:!brokers_gone
   serial: 1
   become: true
   vars:

@@ -12,8 +12,11 @@
       vars:
         before_restart: configure
 
+- name: Find the brokers that are gone
+  ansible.builtin.import_playbook: find-gone.yml
+
 - name: Determine the broker restart order
-  hosts: brokers
+  hosts: brokers:!brokers_gone
   become: true
   any_errors_fatal: true
   tasks:
@@ -21,7 +24,7 @@
       ansible.builtin.import_role: {name: tidemark, tasks_from: order}
 
 - name: Configure the brokers
-  hosts: brokers_down:brokers_unfinished:brokers
+  hosts: brokers_down:brokers_unfinished:brokers:!brokers_gone
   serial: 1
   become: true
   tasks:
@@ -32,7 +35,7 @@
       ansible.builtin.import_role: {name: tidemark, tasks_from: restart}
 
 - name: Initialize the store
-  hosts: brokers[0]
+  hosts: "{{ (groups.brokers | default([]) | reject('in', groups.brokers_gone | default([])) | list)[:1] }}"
   become: true
   tasks:
     - name: Initialize

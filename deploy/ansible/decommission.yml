@@ -8,16 +8,27 @@
         fail_msg: name a host of the group "brokers" with -e broker=HOST
         quiet: true
 
+- name: Find the brokers that are gone
+  ansible.builtin.import_playbook: find-gone.yml
+
 - name: Decommission the broker, running commands on another one
-  hosts: "{{ (groups.brokers | default([]) | reject('==', broker | default('')) | list)[:1] }}"
+  # If none can be reached, the play must fail instead of having no host.
+  hosts: >-
+    {{ ((groups.brokers | default([]) | reject('in', groups.brokers_unreachable | default([])) | list + groups.brokers_unreachable | default([]))
+        | reject('==', broker | default('')) | list)[:1] }}
   serial: 1
   become: true
   roles: [common]
   vars:
     retired_id: "{{ hostvars[broker].tidemark_broker_id }}"
   tasks:
+    # A move that the autopilot finishes meanwhile makes the plan stale. Status 4 is a refusal, which has started no move.
     - name: Move the replicas
       ansible.builtin.command: "{{ tidemark_admin }} broker decommission {{ retired_id }} --throttle {{ tidemark_throttle }} --yes --wait"
+      register: moved
+      until: moved.rc != 4
+      retries: 3
+      delay: 3
       changed_when: true
 
     # The host may be gone. If it is only cut off and its broker runs, the removal is refused.
@@ -28,6 +39,7 @@
         state: stopped
       delegate_to: "{{ broker }}"
       ignore_unreachable: true
+      register: stopped
 
     - name: Remove the broker id
       ansible.builtin.command: "{{ tidemark_admin }} broker remove {{ retired_id }} --yes"
@@ -47,6 +59,12 @@
              | map('regex_replace', '^', 'tls/listener-') | map('regex_replace', '$', '.certificate.pem') | list }}
       delegate_to: "{{ broker }}"
       ignore_unreachable: true
+      when: stopped is reachable
+
+    - name: Warn of the secrets that stay
+      ansible.builtin.debug:
+        msg: "WARNING: {{ broker }} cannot be reached, so the secrets in its /etc/tidemark were not deleted."
+      when: stopped is unreachable
 
     - name: Check the replicas
       ansible.builtin.import_role: {name: tidemark, tasks_from: in-sync}

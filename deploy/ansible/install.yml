@@ -1,10 +1,19 @@
 # From bare Debian hosts to a healthy cluster. It restarts no broker, so hosts are set up side by side.
 # It restarts members of ZooKeeper only if one has a certificate that lacks its address.
+- name: Find the brokers that are gone
+  ansible.builtin.import_playbook: find-gone.yml
+
 - name: Install Tidemark
-  hosts: zookeeper:brokers
+  hosts: zookeeper:brokers:!brokers_gone
   become: true
   any_errors_fatal: true
   tasks:
+    - name: Require a mode that the autopilot has
+      ansible.builtin.assert:
+        that: tidemark_initial_mode in ['off', 'advise', 'repair', 'on']
+        fail_msg: tidemark_autopilot_initial_mode must be off, advise, repair or on, not "{{ tidemark_initial_mode }}"
+        quiet: true
+
     - name: Install the secrets
       ansible.builtin.import_role: {name: common, tasks_from: secrets}
 
@@ -18,13 +27,18 @@
   roles: [zookeeper]
 
 - name: Set up the brokers
-  hosts: brokers
+  hosts: brokers:!brokers_gone
   become: true
   any_errors_fatal: true
-  roles: [tidemark]
+  tasks:
+    - name: Find out whether the cluster is new
+      ansible.builtin.import_role: {name: tidemark, tasks_from: new-cluster}
 
-- name: Check the cluster, and initialize its store
-  hosts: brokers[0]
+    - name: Set up
+      ansible.builtin.import_role: {name: tidemark, tasks_from: main}
+
+- name: Check the cluster, and initialize its autopilot and its store
+  hosts: "{{ (groups.brokers | default([]) | reject('in', groups.brokers_gone | default([])) | list)[:1] }}"
   become: true
   roles: [common]
   tasks:
@@ -32,7 +46,10 @@
       ansible.builtin.command: "{{ tidemark_admin }} cluster health --wait-healthy --timeout {{ tidemark_gate_timeout }}"
       changed_when: false
 
-    - name: Initialize
+    - name: Initialize the autopilot
+      ansible.builtin.import_role: {name: tidemark, tasks_from: initial-mode}
+
+    - name: Initialize the store
       ansible.builtin.import_role: {name: tidemark, tasks_from: tier-init}
 
 - name: Set up Prometheus

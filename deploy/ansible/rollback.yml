@@ -1,6 +1,9 @@
 # Goes back to tidemark_version, which the hosts still have; also from the middle of an upgrade that failed. Needs no tarball.
+- name: Find the brokers that are gone
+  ansible.builtin.import_playbook: find-gone.yml
+
 - name: Look for the earlier version
-  hosts: zookeeper:brokers
+  hosts: zookeeper:brokers:!brokers_gone
   become: true
   any_errors_fatal: true
   roles: [common]

@@ -1,6 +1,9 @@
 # Brings all hosts to tidemark_version, one at a time: brokers, then ZooKeeper.
+- name: Find the brokers that are gone
+  ansible.builtin.import_playbook: find-gone.yml
+
 - name: Copy the version to all hosts
-  hosts: zookeeper:brokers
+  hosts: zookeeper:brokers:!brokers_gone
   become: true
   any_errors_fatal: true
   tasks:
@@ -26,16 +29,20 @@
     - name: Prepare
       ansible.builtin.import_role: {name: zookeeper, tasks_from: prepare}
 
-- name: Determine the broker restart order
-  hosts: brokers
+- name: Prepare the brokers
+  hosts: brokers:!brokers_gone
   become: true
   any_errors_fatal: true
   tasks:
     - name: Order
       ansible.builtin.import_role: {name: tidemark, tasks_from: order}
 
+    - name: Prepare for a version without the autopilot
+      ansible.builtin.include_role: {name: tidemark, tasks_from: stop-autopilot}
+      when: inventory_hostname == ansible_play_hosts[0] and not ansible_check_mode
+
 - name: Switch the brokers
-  hosts: brokers_down:brokers_unfinished:brokers
+  hosts: brokers_down:brokers_unfinished:brokers:!brokers_gone
   serial: 1
   become: true
   tasks:

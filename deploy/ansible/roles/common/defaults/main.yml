@@ -12,6 +12,8 @@ tidemark_cluster: tidemark
 # Mutual TLS for clients, brokers and ZooKeeper, with ACLs; else plaintext, open to all.
 tidemark_tls: true
 tidemark_certificate_days: 365
+# The autopilot.mode that install.yml gives a cluster which it creates: off, advise, repair or on. It has no effect on an existing one.
+tidemark_autopilot_initial_mode: "on"
 
 tidemark_prefix: /opt/tidemark
 tidemark_packages: [openjdk-17-jre-headless, openssl]

@@ -5,3 +5,7 @@ tidemark_release: "{{ tidemark_prefix }}/{{ staged.stdout_lines[-1] if staged.st
 tidemark_gate_retries: "{{ tidemark_gate_timeout | int // 3 }}"
 # The values of tidemark_store_credentials that name no file.
 tidemark_store_roles: [instance, container, web-identity]
+tidemark_new_cluster_file: /var/lib/tidemark-cluster-is-new
+# YAML reads an unquoted on or off as a boolean.
+tidemark_initial_mode: >-
+  {{ tidemark_autopilot_initial_mode | ternary('on', 'off') if tidemark_autopilot_initial_mode is boolean else tidemark_autopilot_initial_mode }}

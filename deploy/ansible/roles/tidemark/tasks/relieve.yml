@@ -1,5 +1,8 @@
+# A slow broker is kept out of sync until another one is drained, so waiting for it here would never end.
 - name: Query the controller
   ansible.builtin.import_tasks: can-stop.yml
+  vars:
+    harmless: [broker-slow]
 
 # A broker below its floor stays in sync, but would refuse the writes of all that it is given to lead.
 - name: Require free space on all brokers (or tidemark_allow_low_disk=true)
@@ -34,5 +37,8 @@
       changed_when: true
 
 # Time has passed; and of two runs that began at once, each now sees the other's drain.
+# The slow broker must be back by now, unless this one is not live: then it was not drained, and its stop takes no copy away.
 - name: Query the controller again
   ansible.builtin.import_tasks: can-stop.yml
+  vars:
+    harmless: "{{ [] if tidemark_broker_id | int in listed.stdout | from_json | map(attribute='id') else ['broker-slow'] }}"
