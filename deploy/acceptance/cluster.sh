@@ -52,9 +52,14 @@ pack "$next" "$next_version"
 
 # shellcheck source=deploy/acceptance/gate.sh
 . "${root:?}/deploy/acceptance/gate.sh"
+# shellcheck source=deploy/acceptance/autopilot.sh
+. "${root:?}/deploy/acceptance/autopilot.sh"
+
+# Only a cluster that is created by a version with the autopilot has it on.
+if [[ $(tidemark --help) = *autopilot* ]]; then mode=on; else mode=advise; fi
 
 step "install.yml on six bare hosts, with $version"
-boot "${members[@]}" "${brokers[@]}" broker4
+boot "${members[@]}" "${brokers[@]}" broker4 broker5
 if [ "$from" = none ]; then play install; else as_release "$from" play install; fi
 tidemark cluster health
 start_load -r 3
@@ -68,13 +73,14 @@ play_refused 'differs from this member' configure
 sed -i 's/^#zk3/zk3/' "$work/inventory.ini"
 
 upgrade "$next_version"
+expect_mode "after the upgrade" "$mode"
+latest config set cluster autopilot.mode=on
 rollback "$version"
 # The remaining playbooks are to meet the newer build.
 [ "$next_version" = "$version+next" ] || upgrade "$next_version"
-
-step rolling-restart.yml
-play rolling-restart
-expect_restarts 3
+expect_mode "after the rollback" "$mode"
+# As in a cluster that was only upgraded: a stored mode would be reason enough for install.yml to leave it.
+latest config unset cluster autopilot.mode
 
 step "configure.yml with a store whose CA is no certificate"
 cat >"$work/store.yml" <<END
@@ -116,7 +122,41 @@ step backup-zk.yml
 play backup-zk
 expect "three archives are fetched" 3 "$(find "$work/backups" -name '*.tar.gz' | wc -l)"
 
-outage broker4
+step "install.yml again, with one more broker"
+echo 'broker5 tidemark_broker_id=5' >>"$work/inventory.ini"
+brokers=(broker{2..4})
+processes >"$work/processes"
+play install
+expect_restarts 0
+expect "the cluster is not taken for a new one" 0 "$(grep -c 'Mark the cluster as new' "$work/play.log")"
+brokers=(broker{3..5}) TIDEMARK_BOOTSTRAP=broker3:9092,broker4:9092,broker5:9092
+expect_mode "after install.yml" advise
+
+step "power-off of broker2 for good, with the autopilot on"
+processes >"$work/processes"
+# The hosts share this machine's disk, so none can relieve another.
+latest config set cluster autopilot.mode=on autopilot.broker.gone.ms=20000 autopilot.settle.ms=10000 autopilot.disk.percent=95
+power_off broker2
+expect "the cluster is healthy again, with no operator" 0 "$(status_of await 300 is_emptied 2)"
+latest autopilot history
+expect "the three others have all 8 partitions in sync" 3 "$(latest broker list --all -o jsonl | grep -c '"replicas":8,"outOfSync":0,')"
+expect "the application goes on" 0 "$(status_of await 60 has_consumed "$(wc -l <"$work/produced")")"
+
+step "rolling-restart.yml, with broker2 still in the inventory"
+feign_slow_broker broker4
+play rolling-restart
+expect_restarts 3
+expect "a slow broker is awaited only after the drain" 'slow drain slow can-stop undrain' "$(on broker4 uniq /run/calls | xargs)"
+expect_alert TidemarkBrokerDown firing broker2
+expect "TidemarkBrokerGone has taken over from TidemarkBrokerMissing" 0 "$(status_of await 180 holds \
+  'ALERTS{alertname="TidemarkBrokerGone"} unless on (cluster) ALERTS{alertname="TidemarkBrokerMissing"}')"
+
+step "decommission.yml for the host that is gone"
+play decommission -e broker=broker2
+sed -i /^broker2/d "$work/inventory.ini"
+expect "brokers 1 and 2 are removed" 2 "$(latest broker list --all -o jsonl | grep -c '"state":"removed"')"
+latest config unset cluster autopilot.broker.gone.ms autopilot.settle.ms
+
 outage zk2
 outage "broker$(tidemark cluster controller show -o name)" zk3
 

@@ -11,6 +11,8 @@ expect_write() {
   expect "the broker writes a topic and a record" "$1" "$(tidemark consume "$1" -o start -e)"
 }
 
+has_metric() { [[ $(curl -sS --noproxy '*' zk1:9094/metrics) = *"$1"* ]]; }
+
 has_refused() { on "$1" "grep -F 'handshake with the member at $2 failed' /var/log/tidemark-zookeeper/zookeeper.log"; }
 
 members=(zk{1..3}) brokers=(zk1)
@@ -27,6 +29,7 @@ connect_from zk2 202
 play install
 expect_checked_quorum
 expect_write first
+expect "a new cluster has the autopilot on" 0 "$(status_of await 30 has_metric 'tidemark_autopilot_mode{mode="on"} 1')"
 expect "the hosts have this build's version" "tidemark $version" "$(on zk1 tidemark --version)"
 expect "a list in the settings is a list" 'acl.super.users=admin,operator super.users=User:a;User:b' \
   "$(on zk1 "sed -n '/From tidemark_settings/,\$p' /etc/tidemark/server.properties | grep super.users" | xargs)"

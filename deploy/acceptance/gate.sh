@@ -28,6 +28,6 @@ expect "nor one without a restart" warns "$(gate false warnings coordinator-hand
 for kind in coordinator-unavailable token-keys-unavailable; do
   expect "$kind stops it" stops "$(gate true problems "$kind" 'broker 1')"
 done
-for kind in coordinator-state-unreadable deletions-waiting replica-outdated replicas-differ; do
+for kind in coordinator-state-unreadable deletions-waiting replica-outdated replicas-differ broker-slow broker-gone; do
   expect "$kind is printed" warns "$(gate true warnings "$kind" 'broker 1')"
 done

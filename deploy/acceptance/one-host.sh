@@ -16,11 +16,16 @@ printf '%s\n' 'tidemark_tls: false' 'tidemark_prefix: /srv/program' 'tidemark_lo
 export TIDEMARK_BOOTSTRAP=solo:9092
 installer=/srv/program/current/bin/install.sh
 
-step "install.yml on a bare host, twice"
+step "install.yml on a bare host: a run that fails after the broker's start, and two more"
 boot solo
+play_refused 'tidemark_autopilot_initial_mode must be' install -e tidemark_autopilot_initial_mode=auto
+play_refused "argument 'checks'" install -e tidemark_health_checks=many
 play install
+expect "the cluster is still new, and gets the autopilot" on "$(tidemark config get cluster autopilot.mode)"
+tidemark config unset cluster autopilot.mode
 play install
-expect "the second run changes nothing" 1 "$(grep -c ' changed=0 ' "$work/play.log")"
+expect "the operator's mode stays" advise "$(tidemark config get cluster autopilot.mode)"
+expect "the last run changes nothing" 1 "$(grep -c ' changed=0 ' "$work/play.log")"
 expect "nor does install.sh" 0 "$(status_of on solo "$installer" 2>&1)"
 expect "the broker has told systemd that it serves" serving "$(unit StatusText)"
 expect "the settings are closed to others" 640:root:tidemark "$(on solo stat -c %a:%U:%G /etc/tidemark/server.properties)"
