@@ -195,7 +195,7 @@ final class ConsumerFetches {
         for (ConsumerFetch.Result result : results) {
             if (result.sizeBytes() > 0) {
                 replicas.partition(result.partition())
-                        .ifPresent(partition -> partition.servedBytes().add(result.sizeBytes()));
+                        .ifPresent(partition -> partition.consumerReads().onServed(result.sizeBytes()));
             }
         }
     }
