@@ -29,6 +29,9 @@ public final class SupersededLeaders {
 
         /** Ends that leadership if it can without blocking; the next check tries again. */
         void stepDown(PartitionState led);
+
+        /** Completes the requests that wait for a role which a push has ended before it got stuck. Never blocks. */
+        default void releaseWaiters() {}
     }
 
     SupersededLeaders(ZkSession session, Replicas replicas) {
@@ -36,8 +39,9 @@ public final class SupersededLeaders {
         this.replicas = replicas;
     }
 
-    /** Does nothing while the previous check is under way. */
+    /** Reads nothing while the previous check is under way. */
     void check() {
+        replicas.releaseWaiters();
         if (!underWay) {
             underWay = true;
             read(replicas.led());

@@ -190,6 +190,11 @@ public final class Partition {
         }
     }
 
+    /** Whether there is no role and the lock is held, as while a push waits for a hung append. Not part of the API. */
+    public boolean isBetweenRoles() {
+        return lock.isLocked() && view().role() == PartitionView.Role.NONE;
+    }
+
     /**
      * Appends a producer's batches if this replica leads and, for acks=all, the min-ISR gate is open (I13).
      *

@@ -10,15 +10,19 @@ import io.tidemark.replication.partition.PartitionView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The partitions that this broker leads, for the times in which pushes do not arrive. The same in a broker and in the simulator. */
+/** The partitions that this broker leads, for the times in which pushes do not arrive or get stuck. The same in a broker and in the simulator. */
 public final class LedReplicas implements SupersededLeaders.Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(LedReplicas.class);
 
     private final ReplicationAssembly replication;
     private final Executor executor;
+
+    /** Keeps tasks from piling up while the executor is blocked. */
+    private final AtomicBoolean isReleaseQueued = new AtomicBoolean();
 
     /** @param executor completes the waiting requests, which may read other logs and so block on a hung disk */
     public LedReplicas(ReplicationAssembly replication, Executor executor) {
@@ -43,8 +47,28 @@ public final class LedReplicas implements SupersededLeaders.Replicas {
                 .filter(found -> found.topicId().equals(led.topicId()));
         if (replica.isPresent() && replica.get().stepDown(led.leaderEpoch())) {
             LOG.info("{}: stepping down, leader epoch {} is over", led.partition(), led.leaderEpoch());
-            executor.execute(
-                    () -> replication.local().signals().ended(led.partition(), ErrorCode.NOT_LEADER_OR_FOLLOWER));
+            executor.execute(() -> signalEnd(replica.get()));
         }
+    }
+
+    /**
+     * A push signals the end of a role only after it has fenced the log, whose lock a hung append holds. A fetch session reads no partition
+     * without a signal, so its consumer would get empty responses and never look for the new leader.
+     */
+    @Override
+    public void releaseWaiters() {
+        List<Partition> stuck = replication.replicas().partitions().stream()
+                .filter(Partition::isBetweenRoles)
+                .toList();
+        if (!stuck.isEmpty() && isReleaseQueued.compareAndSet(false, true)) {
+            executor.execute(() -> {
+                isReleaseQueued.set(false);
+                stuck.forEach(this::signalEnd);
+            });
+        }
+    }
+
+    private void signalEnd(Partition replica) {
+        replication.local().signals().ended(replica.partition(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.coordination.broker.Push;
@@ -18,14 +19,19 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.model.Acks;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.record.Placeholder;
 import io.tidemark.replication.HighWatermarkCheckpointer;
 import io.tidemark.replication.LeaderChannel;
 import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchSettings;
+import io.tidemark.replication.fetch.internal.WatchedPartitions;
 import io.tidemark.replication.follower.FetcherConfig;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
@@ -37,8 +43,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a push does that fails half-way: nothing passes for applied that was not, and a full one heals it. */
 final class PushApplicationTest {
@@ -47,6 +56,7 @@ final class PushApplicationTest {
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
     private static final Path LOGS = Path.of("/logs");
 
+    private final SimDisk disk = new SimDisk();
     private final MetadataCache metadata = new MetadataCache();
     private final List<ClusterUpdate> observed = new ArrayList<>();
     private final StorageLatch storageFailures =
@@ -58,7 +68,6 @@ final class PushApplicationTest {
 
     @BeforeEach
     void open() throws IOException {
-        SimDisk disk = new SimDisk();
         disk.createDirectory(LOGS);
         ManualScheduler scheduler = new ManualScheduler(new ManualClock());
         SeededRandomness randomness = new SeededRandomness(1);
@@ -215,6 +224,44 @@ final class PushApplicationTest {
 
         push(3, false, States.partition(0, 1, 2, 1));
         assertThat(metadata.pendingPush().takesOver("orders", 0)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, PartitionState.NO_LEADER})
+    void shouldWakeAFetchSessionWhileAPushWaitsForAHungAppend(int nextLeader) throws InterruptedException {
+        push(1, true, States.partition(0, 1, 1, 1));
+        Partition replica = replicas.replicas().find(ORDERS_0).orElseThrow();
+        WatchedPartitions<TopicPartition> session = replicas.watches().open();
+        session.put(ORDERS_0, new ConsumerFetch.Entry(ORDERS_0, 1, 0, -1, 1_000));
+        session.takeMarked();
+        List<TopicPartition> woken = new CopyOnWriteArrayList<>();
+        session.await(Isolation.READ_UNCOMMITTED, 1, 500, leftMs -> woken.addAll(session.takeMarked()));
+        List<Runnable> queued = new ArrayList<>();
+        LedReplicas led = new LedReplicas(replicas, queued::add);
+        Thread append = new Thread(() -> replica.appendAsLeader(Placeholder.unassigned().bytes(), 1, Acks.LEADER));
+        Thread demotion = new Thread(() -> push(2, false, States.partition(0, nextLeader, 2, 2)));
+
+        // Every operation of the disk needs its monitor.
+        synchronized (disk) {
+            append.start();
+            await().until(() -> append.getState() == Thread.State.BLOCKED);
+            led.releaseWaiters();
+            assertThat(queued).as("while it leads").isEmpty();
+            demotion.start();
+            await().until(() -> demotion.getState() == Thread.State.WAITING && led.led().isEmpty());
+            assertThat(woken).isEmpty();
+
+            led.releaseWaiters();
+            led.releaseWaiters();
+
+            assertThat(queued).hasSize(1);
+            queued.remove(0).run();
+            assertThat(woken).containsExactly(ORDERS_0);
+        }
+        append.join();
+        demotion.join();
+        led.releaseWaiters();
+        assertThat(queued).as("after the push").isEmpty();
     }
 
     @Test
