@@ -78,6 +78,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** A repair of the autopilot has long been held. */
         AUTOPILOT_HELD,
         /** A broker is gone and has no replicas left, but was not removed. */
-        BROKER_GONE
+        BROKER_GONE,
+        /** {@code broker.silence.timeout.ms} has no effect, since it is not below a broker's {@code broker.unresponsive.timeout.ms}. */
+        SILENCE_TIMEOUT_UNUSED
     }
 }

@@ -31,6 +31,10 @@ final class AutopilotCommandsIT {
         tidemark.run("dev", "start", "--brokers=2", "--dir=" + cluster);
         bootstrap = "--bootstrap=" + CommandLine.bootstrapOf(cluster);
         awaitStatus("mode on");
+        tidemark.run("config", "set", "cluster", "broker.silence.timeout.ms=6000", bootstrap);
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(tidemark.run("cluster", "health", "-o", "json", bootstrap))
+                        .contains("silence-timeout-unused", "brokers 1, 2: broker.silence.timeout.ms=6000"));
 
         tidemark.run("config", "unset", "cluster", "autopilot.mode", bootstrap);
         tidemark.run("dev", "start", "--dir=" + cluster);

@@ -33,7 +33,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
             EnumSet.range(Kind.COORDINATOR_STATE_UNREADABLE, Kind.REPLICAS_DIFFER);
 
     /** Warnings: the harm, such as a missing replica, is a problem of its own. */
-    private static final Set<Kind> OF_AUTOPILOT = EnumSet.range(Kind.AUTOPILOT_STUCK, Kind.BROKER_GONE);
+    private static final Set<Kind> OF_AUTOPILOT = EnumSet.range(Kind.AUTOPILOT_STUCK, Kind.SILENCE_TIMEOUT_UNUSED);
 
     public ClusterHealth {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -152,7 +152,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         /** A warning: a repair of the autopilot has long been held. */
         AUTOPILOT_HELD,
         /** A warning: a broker is gone and has no replicas left, but was not removed. */
-        BROKER_GONE
+        BROKER_GONE,
+        /** A warning: {@code broker.silence.timeout.ms} has no effect, since it is not below a broker's {@code broker.unresponsive.timeout.ms}. */
+        SILENCE_TIMEOUT_UNUSED
     }
 
     /**

@@ -50,6 +50,9 @@ public final class AutopilotFeature implements BrokerFeature {
                 .register(environment.clock(), () -> history.inForce());
         context.health().add(() -> snapshot().map(Snapshot::findings).orElse(List.of()));
         context.health()
+                .add(() -> AutopilotFindings.ofSilenceTimeout(
+                        LiveConfig.autopilot(context.metadata().view().policy()), environment.unresponsiveTimeout()));
+        context.health()
                 .add(() -> broker.controller()
                         .state()
                         .map(state -> AutopilotFindings.ofEmptiedBrokers(state.policy()))

@@ -41,6 +41,23 @@ final class AutopilotFindings {
         return List.copyOf(findings);
     }
 
+    /**
+     * The controller cannot refuse such a silence timeout, since the long limit is in each broker's file.
+     *
+     * @param unresponsive this broker's long limit; zero if the operator wants no detection at all
+     */
+    static List<Finding> ofSilenceTimeout(AutopilotSettings settings, Duration unresponsive) {
+        if (!settings.mode().demotes() || unresponsive.isZero() || settings.silence().compareTo(unresponsive) < 0) {
+            return List.of();
+        }
+        return List.of(new Finding(
+                Finding.Kind.SILENCE_TIMEOUT_UNUSED,
+                "broker.silence.timeout.ms",
+                "broker.silence.timeout.ms=" + settings.silence().toMillis()
+                        + " has no effect, since it is not below broker.unresponsive.timeout.ms="
+                        + unresponsive.toMillis() + ". Lower it, or set it to 0"));
+    }
+
     static List<Finding> ofEmptiedBrokers(BrokerPolicy policy) {
         return policy.emptied().stream()
                 .map(id -> new Finding(

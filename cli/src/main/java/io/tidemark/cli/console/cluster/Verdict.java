@@ -161,6 +161,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case LOG_CORRUPT -> new Advice("Corrupt log", "", "");
             case AUTOPILOT_STUCK, AUTOPILOT_HELD -> new Advice("Autopilot cannot repair", "", "");
             case BROKER_GONE -> new Advice("Broker gone", "", "");
+            case SILENCE_TIMEOUT_UNUSED -> new Advice("Silence timeout unused", "", "");
             case OTHER -> new Advice("Reported by a newer broker", "", "");
         };
     }
