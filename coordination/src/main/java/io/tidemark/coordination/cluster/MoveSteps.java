@@ -126,10 +126,23 @@ final class MoveSteps {
         String obstacle = mark == Mark.CANCELLING
                 ? "acknowledged records may depend on replicas that are down"
                 : obstacle(state, move.to());
-        return BestReplicas.of(view, state, move)
-                .filter(best -> mark == Mark.CANCELLING || (mayArrive && best.equals(move.to())))
+        Optional<List<Integer>> ending = BestReplicas.of(view, state, move);
+        boolean mayEndEarly = rebuild || mark == Mark.CANCELLING;
+        if (ending.isEmpty() && mayEndEarly && !obstacle.isEmpty()) {
+            return new Next(Action.COPY, obstacle + remedyBelowMinIsr(state));
+        }
+        return ending.filter(best -> mark == Mark.CANCELLING || (mayArrive && best.equals(move.to())))
                 .map(best -> new Next(Action.COMPLETE, "", best))
                 .orElse(new Next(Action.COPY, obstacle));
+    }
+
+    /** Below min ISR the replicas that are down stay eligible, so none of them is dropped. */
+    private static String remedyBelowMinIsr(PartitionState state) {
+        int inSync = state.isr().size();
+        return inSync < state.effectiveMinIsr()
+                ? "; start a broker of the partition, or lower the topic's min.insync.replicas to " + inSync
+                        + " until the move has ended"
+                : "";
     }
 
     private boolean canSpareAdding(PartitionMove move, PartitionState state) {

@@ -18,7 +18,9 @@ import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.ReassignmentStatus.Step;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +56,26 @@ final class AutopilotMovesTest {
         assertThat(other.moves.partition(0).replicas()).isEqualTo(ids(replicas));
         other.mode("off");
         assertThat(other.moves.partition(0).replicas()).isEqualTo(ids(replicas));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNameARemedyThatEndsARebuildBelowMinIsr(boolean isCancelled) {
+        AutopilotFixture other = new AutopilotFixture(3);
+        other.loseForGood(3);
+        other.start(Duty.REBUILD, "124");
+        other.lose(2);
+        other.moves.inSync(0, ids("14"));
+        if (isCancelled) {
+            other.order(1, new AutopilotOrder.Cancel("r", List.of(ClusterFixture.PARTITION)));
+        }
+        assertThat(other.moves.steps()).containsExactly(Step.BLOCKED);
+        assertThat(other.moves.status().moves().get(0).reason()).contains("min.insync.replicas to 2 ");
+
+        other.moves.ask(
+                new ClusterEvent.TopicConfigsRequested(TOKEN, "t", new TreeMap<>(Map.of("min.insync.replicas", "2"))));
+
+        assertThat(other.moves.partition(0).replicas()).isEqualTo(ids("124"));
     }
 
     // I21. Fails if: MoveSteps reverts a move of the autopilot whose new replica is in sync.
