@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Tidemark, as {@code tidemark dev} starts it. */
+/** Tidemark, as {@code tidemark dev} starts it, but with the autopilot in its default mode, which demotes and moves nothing. */
 final class TidemarkContender implements Contender {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
@@ -66,6 +66,9 @@ final class TidemarkContender implements Contender {
                 "--broker-heap",
                 plan.heap()));
         settings().forEach(setting -> words.addAll(List.of("--config", setting)));
+        if (hasAutopilot()) {
+            words.add("--autopilot=advise");
+        }
         if (zooKeepers > 1) {
             ensemble.start(zooKeepers);
             words.addAll(List.of("--zookeeper", ensemble.connect()));
@@ -75,6 +78,12 @@ final class TidemarkContender implements Contender {
         } finally {
             readCluster();
         }
+    }
+
+    /** An older distribution would refuse the option. */
+    private boolean hasAutopilot() throws IOException, InterruptedException {
+        tool.run("dev-help", cli("dev", "start", "--help"), START_LIMIT);
+        return Files.readString(tool.output("dev-help")).contains("--autopilot");
     }
 
     private List<String> settings() {
