@@ -223,7 +223,7 @@ public record ClusterLayout(
     }
 
     /** In how many known racks these brokers are. */
-    int racksOf(Collection<Integer> ids) {
+    public int racksOf(Collection<Integer> ids) {
         Set<String> racks = new HashSet<>();
         ids.forEach(id -> racks.add(rackOf(id)));
         racks.remove("");

@@ -234,7 +234,7 @@ final class Duties {
         long leftNanos = view.settings().scaled(TUNING_PAUSE).toNanos() - (nanos - tunedNanos.getAsLong());
         return leftNanos <= 0
                 ? Optional.empty()
-                : Optional.of("tuning starts again in " + DutyReport.roughly(Duration.ofNanos(leftNanos)));
+                : Optional.of("tuning starts again in " + AdviceParts.time(Duration.ofNanos(leftNanos)));
     }
 
     private List<Command> makeWayOrStart(Duty duty, Reading reading) {

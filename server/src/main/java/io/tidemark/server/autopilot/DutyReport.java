@@ -11,7 +11,6 @@ import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.Step;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.autopilot.DutyPlanner.Advice;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -113,9 +112,5 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
 
     static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
-    }
-
-    static String roughly(Duration time) {
-        return time.toMinutes() >= 2 ? time.toMinutes() + " min" : Math.max(1, time.toSeconds()) + " s";
     }
 }

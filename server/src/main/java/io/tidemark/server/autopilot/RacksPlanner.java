@@ -6,10 +6,8 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Spreads the partitions that could be in more racks. */
 record RacksPlanner(MoveLimits limits) implements DutyPlanner {
@@ -42,28 +40,19 @@ record RacksPlanner(MoveLimits limits) implements DutyPlanner {
                 duty(),
                 running,
                 (move, partition) -> layout.brokers().keySet().containsAll(move.to())
-                        && racks(layout, move.to()) <= racks(layout, move.from()));
+                        && layout.racksOf(move.to()) <= layout.racksOf(move.from()));
     }
 
     /** This need not be the operator's choice: a rebuild moves pinned partitions too, if need be into a rack that they have. */
     private static long narrowAndPinned(Reading reading) {
         ClusterLayout layout = reading.layout();
         Set<Integer> live = layout.brokers().keySet();
-        long all = racks(layout, live);
+        int all = layout.racksOf(live);
         return layout.partitions().values().stream()
                 .filter(partition -> reading.pinned().contains(partition.name().topic()))
                 .filter(partition -> !partition.state().isReassigning())
                 .map(partition -> partition.state().replicas())
-                .filter(ids -> all > 1 && live.containsAll(ids) && racks(layout, ids) < Math.min(all, ids.size()))
-                .count();
-    }
-
-    private static long racks(ClusterLayout layout, Collection<Integer> brokers) {
-        return brokers.stream()
-                .flatMap(id -> Stream.ofNullable(layout.brokers().get(id)))
-                .map(ClusterLayout.Broker::rack)
-                .filter(rack -> !rack.isEmpty())
-                .distinct()
+                .filter(ids -> all > 1 && live.containsAll(ids) && layout.racksOf(ids) < Math.min(all, ids.size()))
                 .count();
     }
 }
