@@ -86,11 +86,18 @@ public record AutopilotStatus(
      * @param moves how many are advised or open
      * @param obstacles what cannot move and why; at most 20
      */
-    public record DutyStatus(Duty duty, State state, String reason, String remedy, int moves, List<String> obstacles) {
+    public record DutyStatus(Duty duty, State state, String reason, String remedy, int moves, List<Obstacle> obstacles) {
         public DutyStatus {
             obstacles = List.copyOf(obstacles);
         }
     }
+
+    /**
+     * Something that cannot move, and why.
+     *
+     * @param topic the only one that the text names; empty if it may name any
+     */
+    public record Obstacle(String topic, String text) {}
 
     /**
      * A reason to move nothing now.

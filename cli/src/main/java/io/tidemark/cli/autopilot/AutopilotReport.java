@@ -112,7 +112,7 @@ public final class AutopilotReport {
             if (!duty.obstacles().isEmpty() || hasOwnRemedy) {
                 lines.add(Output.word(duty.duty()) + ":");
             }
-            duty.obstacles().forEach(obstacle -> lines.add("  " + obstacle));
+            duty.obstacles().forEach(obstacle -> lines.add("  " + obstacle.text()));
             if (hasOwnRemedy) {
                 lines.add("  next: " + duty.remedy());
             }
@@ -137,7 +137,7 @@ public final class AutopilotReport {
         json.addProperty("moves", duty.moves());
         json.addProperty("reason", duty.reason());
         json.addProperty("remedy", duty.remedy());
-        json.add("obstacles", PlanFormat.array(duty.obstacles(), JsonPrimitive::new));
+        json.add("obstacles", PlanFormat.array(duty.obstacles(), each -> new JsonPrimitive(each.text())));
         return json;
     }
 

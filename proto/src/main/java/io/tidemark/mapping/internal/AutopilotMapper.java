@@ -8,6 +8,7 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
 import io.tidemark.model.AutopilotStatus.Hold;
 import io.tidemark.model.AutopilotStatus.Mode;
+import io.tidemark.model.AutopilotStatus.Obstacle;
 import io.tidemark.model.AutopilotStatus.State;
 import io.tidemark.model.AutopilotStatus.Verdict;
 import io.tidemark.wire.v1.AutopilotDecision;
@@ -16,6 +17,7 @@ import io.tidemark.wire.v1.AutopilotDutyStatus;
 import io.tidemark.wire.v1.AutopilotHold;
 import io.tidemark.wire.v1.AutopilotMode;
 import io.tidemark.wire.v1.AutopilotMove;
+import io.tidemark.wire.v1.AutopilotObstacle;
 import io.tidemark.wire.v1.AutopilotState;
 import io.tidemark.wire.v1.AutopilotVerdict;
 import io.tidemark.wire.v1.AutopilotVerdictKind;
@@ -51,7 +53,7 @@ public final class AutopilotMapper {
                     .setReason(duty.reason())
                     .setRemedy(duty.remedy())
                     .setMoves(duty.moves())
-                    .addAllObstacles(duty.obstacles());
+                    .addAllObstacles(duty.obstacles().stream().map(AutopilotMapper::obstacle).toList());
         }
         for (Verdict verdict : status.verdicts()) {
             wire.addVerdictsBuilder()
@@ -111,7 +113,16 @@ public final class AutopilotMapper {
                 wire.getReason(),
                 wire.getRemedy(),
                 wire.getMoves(),
-                wire.getObstaclesList());
+                wire.getObstaclesList().stream()
+                        .map(each -> new Obstacle(each.getTopic(), each.getText()))
+                        .toList());
+    }
+
+    private static AutopilotObstacle obstacle(Obstacle obstacle) {
+        return AutopilotObstacle.newBuilder()
+                .setTopic(obstacle.topic())
+                .setText(obstacle.text())
+                .build();
     }
 
     private static Verdict verdict(AutopilotVerdict wire) {

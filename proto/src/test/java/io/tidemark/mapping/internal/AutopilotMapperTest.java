@@ -10,6 +10,7 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
 import io.tidemark.model.AutopilotStatus.Hold;
 import io.tidemark.model.AutopilotStatus.Mode;
+import io.tidemark.model.AutopilotStatus.Obstacle;
 import io.tidemark.model.AutopilotStatus.State;
 import io.tidemark.model.AutopilotStatus.Verdict;
 import io.tidemark.model.PartitionMove;
@@ -52,7 +53,7 @@ final class AutopilotMapperTest {
                 5,
                 List.of(new Hold("a", true, "b", "c")),
                 Stream.of(Duty.values())
-                        .map(duty -> new DutyStatus(duty, state, "d", "e", 6, List.of("f")))
+                        .map(duty -> new DutyStatus(duty, state, "d", "e", 6, List.of(new Obstacle("t", "f"))))
                         .toList(),
                 Stream.of(Verdict.Kind.values())
                         .map(kind -> new Verdict(7, kind, true, "g"))

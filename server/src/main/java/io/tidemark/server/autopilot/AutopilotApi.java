@@ -4,6 +4,7 @@ import io.tidemark.mapping.internal.AutopilotMapper;
 import io.tidemark.model.Access;
 import io.tidemark.model.AutopilotStatus;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
+import io.tidemark.model.AutopilotStatus.Obstacle;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.NotAuthorizedException;
@@ -61,10 +62,9 @@ public final class AutopilotApi {
                 all.history());
     }
 
-    /** An obstacle begins with its partition, except for a refusal of the controller, which may name any. */
     private static DutyStatus redacted(DutyStatus duty, Predicate<String> sees) {
-        List<String> visible = duty.obstacles().stream()
-                .filter(text -> text.matches("[^ /]+/.*") && sees.test(text.substring(0, text.indexOf('/'))))
+        List<Obstacle> visible = duty.obstacles().stream()
+                .filter(each -> !each.topic().isEmpty() && sees.test(each.topic()))
                 .toList();
         return new DutyStatus(duty.duty(), duty.state(), duty.reason(), duty.remedy(), duty.moves(), visible);
     }

@@ -6,6 +6,7 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
 import io.tidemark.model.AutopilotStatus.Hold;
 import io.tidemark.model.AutopilotStatus.Mode;
+import io.tidemark.model.AutopilotStatus.Obstacle;
 import io.tidemark.model.AutopilotStatus.State;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.Step;
@@ -39,10 +40,10 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
         String cause = shown.map(OpenRun::reason).orElse(advice.reason());
         List<ReassignmentStatus.Move> open =
                 runs.stream().flatMap(run -> OpenRun.openMoves(run.status())).toList();
-        Stream<String> blocked = open.stream()
+        Stream<Obstacle> blocked = open.stream()
                 .filter(each -> each.step() == Step.BLOCKED)
                 .map(each -> obstacle(each.move().partition(), each.reason()));
-        Stream<String> unplaced =
+        Stream<Obstacle> unplaced =
                 advice.plan().unsatisfiable().stream().map(each -> obstacle(each.partition(), each.reason()));
         long all = open.stream().filter(each -> each.step() == Step.BLOCKED).count()
                 + advice.plan().unsatisfiable().size();
@@ -56,14 +57,14 @@ record DutyReport(Duty duty, Advice advice, AutopilotView view) {
                 standing.remedy(),
                 runs.isEmpty() ? advice.plan().moves().size() : open.size(),
                 Stream.concat(
-                                refusal.map(why -> "the controller says: " + why).stream(),
+                                refusal.map(why -> new Obstacle("", "the controller says: " + why)).stream(),
                                 Stream.concat(blocked, unplaced))
                         .limit(MAX_OBSTACLES)
                         .toList());
     }
 
-    private static String obstacle(TopicPartition partition, String reason) {
-        return partition.topic() + "/" + partition.partition() + ": " + reason;
+    private static Obstacle obstacle(TopicPartition partition, String reason) {
+        return new Obstacle(partition.topic(), partition.topic() + "/" + partition.partition() + ": " + reason);
     }
 
     private Standing ofRun(OpenRun run) {

@@ -18,6 +18,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.NotAuthorizedException;
 import io.tidemark.server.api.Responder;
+import io.tidemark.wire.v1.AutopilotObstacle;
 import io.tidemark.wire.v1.DescribeAutopilotRequest;
 import io.tidemark.wire.v1.DescribeAutopilotResponse;
 import java.lang.reflect.Proxy;
@@ -48,7 +49,7 @@ final class AutopilotApiTest {
         acls.add(new Acl(Acl.Permission.ALLOW, "eve", Access.toCluster(Access.Operation.DESCRIBE)));
         acls.add(new Acl(Acl.Permission.DENY, "eve", Access.toTopic(Access.Operation.DESCRIBE, "t")));
 
-        assertThat(describe(api, eve, true).getDuties(0).getObstaclesList()).containsExactly("open/1: a");
+        assertThat(describe(api, eve, true).getDuties(0).getObstaclesList()).extracting(AutopilotObstacle::getText).containsExactly("open/1: a");
         assertThat(describe(api, eve, true).getPlanList()).isEmpty();
         assertThat(AutopilotMapper.fromWire(describe(api, Caller.ANONYMOUS, true)))
                 .isEqualTo(all);

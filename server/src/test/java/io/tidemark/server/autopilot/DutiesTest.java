@@ -8,6 +8,7 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.DutyStatus;
 import io.tidemark.model.AutopilotStatus.Hold;
 import io.tidemark.model.AutopilotStatus.Mode;
+import io.tidemark.model.AutopilotStatus.Obstacle;
 import io.tidemark.model.AutopilotStatus.State;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Finding;
@@ -97,7 +98,7 @@ final class DutiesTest {
         bench.want(Duty.DISK, 0);
 
         assertThat(bench.rounds(11)).containsExactly("start disk");
-        assertThat(bench.status(Duty.REBUILD).obstacles()).hasSize(20).startsWith("t/0: no broker");
+        assertThat(bench.status(Duty.REBUILD).obstacles()).hasSize(20).startsWith(new Obstacle("t", "t/0: no broker"));
         assertThat(bench.status(Duty.REBUILD).reason()).contains("30 obstacles");
         assertThat(bench.findings).extracting(Finding::kind).containsExactly(Finding.Kind.AUTOPILOT_STUCK);
 
@@ -183,7 +184,7 @@ final class DutiesTest {
         bench.want(Duty.DISK, 0);
 
         assertThat(bench.rounds(20)).containsExactly("refused", "refused", "refused", "start disk", "refused");
-        assertThat(bench.status(Duty.REBUILD).obstacles()).containsExactly("the controller says: no room for t-0");
+        assertThat(bench.status(Duty.REBUILD).obstacles()).containsExactly(new Obstacle("", "the controller says: no room for t-0"));
     }
 
     @Test
