@@ -313,7 +313,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns a group's effective settings, ordered by key. The group need not exist. */
     public CompletableFuture<List<ConfigEntry>> describeGroupSettings(String group) {
-        return calls.ask(AdminRequests.describeGroupSettings(group));
+        return calls.read(AdminRequests.describeGroupSettings(group));
     }
 
     /**
@@ -327,7 +327,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the ids of the groups that have setting overrides, in order. */
     public CompletableFuture<List<String>> listGroupsWithSettings() {
-        return calls.ask(AdminRequests.listGroupsWithSettings());
+        return calls.read(AdminRequests.listGroupsWithSettings());
     }
 
     /** Returns one broker's log levels, as a setting for each logger, ordered by name. Not retried. */
@@ -378,12 +378,12 @@ public final class Admin implements AutoCloseable {
         return id.isEmpty()
                 ? CompletableFuture.failedFuture(
                         new TidemarkException(ErrorCode.INVALID_REQUEST, "a reassignment id is required"))
-                : calls.ask(AdminRequests.describeReassignment(id));
+                : calls.read(AdminRequests.describeReassignment(id));
     }
 
     /** Lists all reassignments that the controller retains, including finished ones. */
     public CompletableFuture<List<ReassignmentStatus>> listReassignments() {
-        return calls.ask(AdminRequests.listReassignments());
+        return calls.read(AdminRequests.listReassignments());
     }
 
     /**
@@ -397,7 +397,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the controller's view of every broker that has ever registered, ordered by id. */
     public CompletableFuture<List<BrokerStatus>> describeBrokers() {
-        return calls.ask(AdminRequests.describeBrokers());
+        return calls.read(AdminRequests.describeBrokers());
     }
 
     /**
@@ -426,7 +426,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the obstacles to stopping these brokers together now, at most 1,000; empty if that is safe. */
     public CompletableFuture<List<StopObstacle>> checkStop(List<Integer> brokerIds) {
-        return calls.ask(AdminRequests.checkStop(brokerIds));
+        return calls.read(AdminRequests.checkStop(brokerIds));
     }
 
     /**
@@ -439,7 +439,8 @@ public final class Admin implements AutoCloseable {
 
     /** As {@link #resignController(int)}, optionally as a dry run. */
     public CompletableFuture<Integer> resignController(int controllerEpoch, Wire.Effect effect) {
-        return calls.ask(AdminRequests.resignController(controllerEpoch).withEffect(effect));
+        var request = AdminRequests.resignController(controllerEpoch).withEffect(effect);
+        return effect == Wire.Effect.VALIDATE_ONLY ? calls.read(request) : calls.ask(request);
     }
 
     /**
@@ -475,7 +476,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the ACLs and super users, as known to whichever broker responds. */
     public CompletableFuture<AclPolicy> describeAcls() {
-        return calls.ask(AdminRequests.describeAcls());
+        return calls.read(AdminRequests.describeAcls());
     }
 
     /** Creates and deletes ACLs, all or none. Returns those actually created or deleted, once the change is durable. */
@@ -485,7 +486,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns the SASL users, as known to whichever broker responds. */
     public CompletableFuture<List<User>> describeUsers() {
-        return calls.ask(AdminRequests.describeUsers());
+        return calls.read(AdminRequests.describeUsers());
     }
 
     /** Creates, changes or deletes a SASL user; completes when that is durable. */
@@ -500,7 +501,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns all quotas, as known to whichever broker responds. */
     public CompletableFuture<List<ClientQuota>> describeQuotas() {
-        return calls.ask(AdminRequests.describeQuotas());
+        return calls.read(AdminRequests.describeQuotas());
     }
 
     /** Changes quotas, all or none. Returns what each change's entity had before, once the changes are durable. */

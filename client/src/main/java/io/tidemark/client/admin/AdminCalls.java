@@ -17,14 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /** Takes an admin client's requests to the right broker, and retries them until its timeout. Thread-safe. */
 final class AdminCalls {
     private static final Wire.MetadataCall NO_TOPICS = new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED);
-
-    /** The names of the methods that change nothing. */
-    private static final Pattern READS = Pattern.compile("/(Describe|List|Check|Validate)");
 
     private final ClusterClient cluster;
     private final KnownBrokers brokers;
@@ -132,9 +128,14 @@ final class AdminCalls {
         });
     }
 
-    /** Sends an idempotent request. */
+    /** Sends a request that changes nothing, and is cheap enough to repeat at a second broker if the first falls silent. */
+    <T> CompletableFuture<T> read(AdminRequest<?, ?, T> request) {
+        return send(Kind.READ, request);
+    }
+
+    /** Sends an idempotent request, to one broker at a time. */
     <T> CompletableFuture<T> ask(AdminRequest<?, ?, T> request) {
-        return send(READS.matcher(request.method().getFullMethodName()).find() ? Kind.READ : Kind.QUESTION, request);
+        return send(Kind.QUESTION, request);
     }
 
     /** Sends a request that is not retried if it may have been applied. */

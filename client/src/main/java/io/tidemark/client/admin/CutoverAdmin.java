@@ -31,12 +31,12 @@ public final class CutoverAdmin {
      * @param epochs whose ends are wanted too; -1 for none
      */
     public CompletableFuture<SourceEnds> sourceEnds(String link, SortedMap<TopicPartition, Integer> epochs) {
-        return calls.ask(CutoverAdminMapper.sourceEnds(link, epochs));
+        return calls.read(CutoverAdminMapper.sourceEnds(link, epochs));
     }
 
     /** Returns the topics' ends at the source, and where it has switched those that were mirrors there. The link need not exist. */
     public CompletableFuture<SourceEnds> takeovers(String link, Collection<String> topics) {
-        return calls.ask(CutoverAdminMapper.takeovers(link, topics));
+        return calls.read(CutoverAdminMapper.takeovers(link, topics));
     }
 
     /**

@@ -39,7 +39,7 @@ public final class MirrorAdmin {
      * @param link empty for all
      */
     public CompletableFuture<BrokerMirrors> describe(String link) {
-        return calls.ask(MirrorAdminMapper.describe(link));
+        return calls.read(MirrorAdminMapper.describe(link));
     }
 
     /**
@@ -95,6 +95,6 @@ public final class MirrorAdmin {
      * @param name of the source's file; it need not have a link
      */
     public CompletableFuture<SourceTopics> describeSource(String name, MirrorLink.Scope scope) {
-        return calls.ask(MirrorAdminMapper.describeSource(name, scope));
+        return calls.read(MirrorAdminMapper.describeSource(name, scope));
     }
 }

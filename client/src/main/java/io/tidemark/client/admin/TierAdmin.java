@@ -65,7 +65,7 @@ public final class TierAdmin {
 
     private CompletableFuture<List<StoredTopic>> list(
             String topic, String topicId, String after, List<StoredPartition> found) {
-        return calls.ask(TierAdminMapper.list(topic, topicId, after)).thenCompose(page -> {
+        return calls.read(TierAdminMapper.list(topic, topicId, after)).thenCompose(page -> {
             found.addAll(page.items());
             return page.next().isEmpty()
                     ? CompletableFuture.completedFuture(StoredTopic.of(found))
@@ -84,7 +84,7 @@ public final class TierAdmin {
      * @param after empty to begin, then {@link KeyPage#next}
      */
     public CompletableFuture<KeyPage<String>> orphans(TopicId topicId, int partition, String after) {
-        return calls.ask(TierAdminMapper.orphans(topicId, partition, after));
+        return calls.read(TierAdminMapper.orphans(topicId, partition, after));
     }
 
     /**
@@ -105,6 +105,6 @@ public final class TierAdmin {
 
     /** Returns whether a cluster has rewritten its marker so recently that it may still run. */
     public CompletableFuture<Boolean> isMarkerFresh(String clusterId) {
-        return calls.ask(TierAdminMapper.isMarkerFresh(clusterId));
+        return calls.read(TierAdminMapper.isMarkerFresh(clusterId));
     }
 }
