@@ -3,7 +3,6 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClusterClient;
-import io.tidemark.client.net.FetchLane;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
@@ -39,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A partition with a {@linkplain PreferredReplicas preferred replica} is fetched there, as if that broker led it. Whatever fails there is
  * asked of the leader again, so only a leader's error moves a position or reaches the application.
- *
- * <p>While a fetch is overdue, metadata is refreshed. The fetch loses each partition that has another leader by then, or whose preferred
- * replica is silent or out of sync, and is cancelled when it has none left.
  */
 final class Fetcher {
     /** No timeout. */
@@ -53,14 +49,10 @@ final class Fetcher {
     private final ClusterClient cluster;
     private final Sink sink;
     private final OffsetFinder offsets;
-    private final SortedMap<Integer, Lane> lanes = new TreeMap<>();
-    private final SortedMap<Integer, Open> open = new TreeMap<>();
+    private final OpenFetches open;
     private final SortedMap<TopicPartition, Trouble> troubles = new TreeMap<>();
     private final SortedMap<TopicPartition, Pause> pauses = new TreeMap<>();
     private final SortedMap<Integer, Deque<TopicPartition>> suspects = new TreeMap<>();
-    /** Until when each broker holds back this reader's next fetch. That time does not count towards a timeout. */
-    private final SortedMap<Integer, Long> throttledUntilNs = new TreeMap<>();
-
     private final PreferredReplicas followers = new PreferredReplicas();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     private Cancellable refreshes = () -> {};
@@ -127,36 +119,12 @@ final class Fetcher {
         }
     }
 
-    private record Lane(BrokerConnection connection, FetchLane fetches) {}
-
-    /** A fetch in flight. */
-    private static final class Open {
-        private final BrokerConnection connection;
-        /** The partitions whose results are still wanted. */
-        private final SortedMap<TopicPartition, FetchBuffer.Position> positions;
-
-        private final int maxBytes;
-        private Cancellable timeout = () -> {};
-        private Cancellable watch = () -> {};
-        private boolean isOverdue;
-
-        Open(BrokerConnection connection, SortedMap<TopicPartition, FetchBuffer.Position> positions, int maxBytes) {
-            this.connection = connection;
-            this.positions = positions;
-            this.maxBytes = maxBytes;
-        }
-
-        void stopTimers() {
-            timeout.cancel();
-            watch.cancel();
-        }
-    }
-
     Fetcher(Settings settings, ClusterClient cluster, Sink sink) {
         this.settings = settings;
         this.cluster = cluster;
         this.sink = sink;
         this.offsets = new OffsetFinder(cluster, settings.isolation());
+        this.open = new OpenFetches(cluster, followers, settings.maxWait(), settings.request(), this::onReply);
     }
 
     void start() {
@@ -169,11 +137,7 @@ final class Fetcher {
         refreshes.cancel();
         nextTurn.cancel();
         offsets.close();
-        open.values().forEach(Open::stopTimers);
-        open.clear();
-        List<Lane> all = new ArrayList<>(lanes.values());
-        lanes.clear();
-        all.forEach(lane -> lane.fetches().close());
+        open.close();
     }
 
     /** Queues one {@link #pump} for all calls until it runs. For changes that come partition by partition; on any thread. */
@@ -204,7 +168,7 @@ final class Fetcher {
                 continue;
             }
             int source = followers.source(partition, target, cluster.metadata());
-            if (!open.containsKey(source)) {
+            if (!open.isOpenAt(source)) {
                 Turn turn = byLeader.computeIfAbsent(source, id -> new Turn(settings.maxWait()));
                 turn.bufferedBytes += entry.getValue().bufferedBytes();
                 long pauseNs = pauseNs(partition, nowNs);
@@ -219,9 +183,7 @@ final class Fetcher {
         if (closed) {
             return;
         }
-        long underWayBytes =
-                open.values().stream().mapToLong(each -> each.maxBytes).sum();
-        Limits limits = sink.limits(byLeader.size(), underWayBytes);
+        Limits limits = sink.limits(byLeader.size(), open.maxBytes());
         byLeader.values().removeIf(turn -> turn.bufferedBytes > limits.partitionMaxBytes());
         if (limits.answerMaxBytes() > 0) {
             byLeader.forEach((leader, turn) -> fetch(leader, turn, limits));
@@ -266,86 +228,16 @@ final class Fetcher {
         int waitMs = suspects.containsKey(leader)
                 ? 0
                 : (int) Duration.ofNanos(turn.waitNs).toMillis();
-        Open sent = new Open(connection, positions, limits.answerMaxBytes());
-        Duration throttle = Duration.ofNanos(Math.max(0, throttledUntilNs.getOrDefault(leader, nowNs) - nowNs));
-        sent.timeout = cluster.loop()
-                .schedule(settings.maxWait().plus(settings.request()).plus(throttle), () -> onTimeout(leader, sent));
-        sent.watch = cluster.whileOverdue(connection, throttle.plusMillis(waitMs), () -> {
-            sent.isOverdue = true;
-            cluster.refreshWithout(connection);
-        });
-        open.put(leader, sent);
-        lane(leader, connection)
-                .fetch(
-                        new Wire.FetchCall(
-                                waitMs, 1, limits.answerMaxBytes(), parts, settings.isolation(), settings.rack()),
-                        reply -> cluster.loop().execute(() -> onReply(leader, sent, reply)));
+        open.send(
+                leader,
+                connection,
+                positions,
+                new Wire.FetchCall(waitMs, 1, limits.answerMaxBytes(), parts, settings.isolation(), settings.rack()));
     }
 
     private void onRefresh() {
-        for (int broker : List.copyOf(open.keySet())) {
-            Open fetch = open.get(broker);
-            if (fetch != null && fetch.isOverdue) {
-                reroute(broker, fetch);
-            }
-        }
+        open.rerouteOverdue();
         pump();
-    }
-
-    /** Takes from an overdue fetch the partitions that are to be read elsewhere. */
-    private void reroute(int broker, Open fetch) {
-        boolean isSilent = cluster.isSilent(fetch.connection);
-        for (TopicPartition partition : List.copyOf(fetch.positions.keySet())) {
-            Metadata.Partition target = cluster.metadata().partition(partition);
-            if (target == null || target.isOffline()) {
-                continue;
-            }
-            if (isSilent || !target.isr().contains(broker)) {
-                returnsToLeader(partition, broker, ErrorCode.REQUEST_TIMED_OUT);
-            }
-            int source = followers.source(partition, target, cluster.metadata());
-            if (source != broker) {
-                fetch.positions.remove(partition);
-                endLongPollWithout(partition, source);
-            }
-        }
-        if (fetch.positions.isEmpty()) {
-            abandon(broker, fetch);
-        }
-    }
-
-    /** The partition would wait for the long poll of that broker's others. On a thin link, a response is too dear to drop. */
-    private void endLongPollWithout(TopicPartition partition, int broker) {
-        Open fetch = open.get(broker);
-        if (fetch != null
-                && !fetch.isOverdue
-                && !fetch.positions.containsKey(partition)
-                && fetch.connection.idleNs() > settings.request().toNanos()) {
-            abandon(broker, fetch);
-        }
-    }
-
-    private void abandon(int broker, Open fetch) {
-        open.remove(broker);
-        fetch.stopTimers();
-        Lane lane = lanes.remove(broker);
-        if (lane != null) {
-            lane.fetches().close();
-        }
-    }
-
-    /** A response that is still arriving is waited for: the one to a new fetch would be as large, and queue behind it. */
-    private void onTimeout(int leader, Open fetch) {
-        Lane lane = lanes.get(leader);
-        if (!fetch.equals(open.get(leader)) || lane == null) {
-            return;
-        }
-        Duration left = settings.request().minusNanos(lane.fetches().idleNs());
-        if (left.compareTo(Duration.ZERO) > 0) {
-            fetch.timeout = cluster.loop().schedule(left, () -> onTimeout(leader, fetch));
-        } else {
-            onReply(leader, fetch, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response"));
-        }
     }
 
     /**
@@ -365,40 +257,16 @@ final class Fetcher {
         return wanted;
     }
 
-    /**
-     * Returns the leader's lane, and replaces it if the connection has changed, as when the broker moved to another
-     * address.
-     */
-    private FetchLane lane(int leader, BrokerConnection connection) {
-        Lane known = lanes.get(leader);
-        if (known != null && known.connection().equals(connection)) {
-            return known.fetches();
-        }
-        if (known != null) {
-            known.fetches().close();
-        }
-        FetchLane opened = connection.openFetches();
-        lanes.put(leader, new Lane(connection, opened));
-        return opened;
-    }
-
-    private void onReply(int leader, Open fetch, Reply<List<Wire.FetchResult>> reply) {
-        List<Wire.FetchResult> results = reply.orNull();
-        if (results != null && !results.isEmpty() && results.get(0).throttleMs() > 0) {
-            Duration throttle = Duration.ofMillis(results.get(0).throttleMs());
-            throttledUntilNs.put(leader, cluster.clock().monotonicNs() + throttle.toNanos());
-        }
-        if (closed || !open.remove(leader, fetch)) {
-            return;
-        }
-        fetch.stopTimers();
-        SortedMap<TopicPartition, FetchBuffer.Position> positions = fetch.positions;
+    private void onReply(
+            int leader,
+            SortedMap<TopicPartition, FetchBuffer.Position> positions,
+            Reply<List<Wire.FetchResult>> reply) {
         Set<TopicPartition> troubled;
         taking = true;
         try {
             troubled = reply instanceof Reply.Failure<List<Wire.FetchResult>> failure
                     ? refused(leader, positions, failure)
-                    : take(leader, positions, results);
+                    : take(leader, positions, reply.orNull());
         } finally {
             taking = false;
         }
