@@ -3,6 +3,9 @@ package io.tidemark.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.cli.Tidemark;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -45,12 +48,34 @@ final class AutopilotCommandsIT {
         awaitStatus("fill +advised +2 ");
         String file = "--file=" + directory.resolve("plan.json");
         assertThat(tidemark.run("autopilot", "plan", file, bootstrap)).contains("2 moves");
-        tidemark.run("reassign", "apply", file, "--throttle=none", "--yes", bootstrap);
+        assertThat(runOvertaken("reassign", "apply", file, "--throttle=none", "--yes", "--wait", bootstrap))
+                .containsSubsequence("2 moves", "no moves", "2 partitions already at the target");
+        assertThat(tidemark.run("reassign", "history", "-o", "name", bootstrap)).hasLineCount(1);
 
         awaitStatus("fill +fine");
         assertThat(tidemark.run("autopilot", "history", "-o", "json", bootstrap))
                 .startsWith("[")
                 .doesNotContain("fill");
+    }
+
+    /** When the command begins to show its plan, the same command runs to its end, and so leaves it no move. */
+    private String runOvertaken(String... arguments) {
+        StringWriter out = new StringWriter() {
+            private boolean isOvertaken;
+
+            @Override
+            public void flush() {
+                if (!isOvertaken && getBuffer().length() > 0) {
+                    isOvertaken = true;
+                    tidemark.run(arguments);
+                }
+            }
+        };
+        int status = Tidemark.commandLine(arguments[0])
+                .setOut(new PrintWriter(out, true))
+                .execute(arguments);
+        assertThat(status).as("%s", out).isZero();
+        return out.toString();
     }
 
     private void awaitStatus(String pattern) {

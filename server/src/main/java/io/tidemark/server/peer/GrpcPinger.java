@@ -1,5 +1,6 @@
 package io.tidemark.server.peer;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -152,8 +153,9 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         return connection;
     }
 
-    private static void check(
-            ManagedChannel channel, String service, Duration timeout, Consumer<Boolean> serving, Runnable onSilence) {
+    /** Any status that the broker itself has sent counts as a response. */
+    static void check(
+            Channel channel, String service, Duration timeout, Consumer<Boolean> serving, Runnable onSilence) {
         var unused = UnaryCall.send(
                 new UnaryCall.Target<>(
                         channel, HealthGrpc.getCheckMethod(), timeout, UnaryCall.Unreachable.FAIL_AT_ONCE),
