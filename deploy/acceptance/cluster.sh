@@ -129,7 +129,8 @@ processes >"$work/processes"
 play install
 expect_restarts 0
 expect "the cluster is not taken for a new one" 0 "$(grep -c 'Mark the cluster as new' "$work/play.log")"
-brokers=(broker{3..5}) TIDEMARK_BOOTSTRAP=broker3:9092,broker4:9092,broker5:9092
+brokers=(broker{3..5})
+export TIDEMARK_BOOTSTRAP=broker3:9092,broker4:9092,broker5:9092
 expect_mode "after install.yml" advise
 
 step "power-off of broker2 for good, with the autopilot on"

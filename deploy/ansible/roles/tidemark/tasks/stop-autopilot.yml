@@ -20,7 +20,9 @@
 - name: Stop the autopilot
   vars:
     stored_mode: "{{ cluster_settings.stdout | from_json | selectattr('key', '==', 'autopilot.mode') | map(attribute='value') | join | lower }}"
-  when: cluster_settings.rc | default(1) == 0 and stored_mode | length > 0
+  when:
+    - cluster_settings.rc | default(1) == 0
+    - stored_mode | length > 0
   block:
     - name: Require that brokers which are gone have been retired (decommission.yml)
       ansible.builtin.command: "{{ tidemark_admin }} cluster health -o json"
