@@ -2,7 +2,7 @@
 # ./test, ./test --further and ./test --all. Sourced by ./test.
 
 : "${root:?}"
-readonly further_seeds=2000 simulator_copy=$root/target/further-simulator
+readonly further_seeds=2000 simulator_copy=$root/target/further-simulator playbooks_log=$root/target/further-playbooks.log
 
 test_main_paths() {
   main_paths || exit
@@ -79,8 +79,7 @@ further_stages() {
   simulator=$!
   stage set-up "the releases, Kafka's clients, S3Proxy, a browser, two shells, and what the Python example needs"
   run_stage set-up offer_outside_programs || return
-  run_stage "integration tests" further_tests || return
-  run_stage playbooks unless_unavailable "the playbooks" ensemble_playbooks || status=$?
+  run_stage "integration tests and playbooks" further_tests || return
   wait "$simulator" || status=$?
   cat "$simulator_copy/output"
   return "$status"
@@ -99,12 +98,21 @@ idle_simulator() {
     "$root/tidemark-sim" run --seeds "1..$further_seeds"
 }
 
+# The playbooks use one core of two, so they run beside the tests that need no distribution. The others follow, because their build
+# replaces the distribution's files, and some of them assert a time.
 further_tests() {
-  local status=0 began_at
+  local status=0 began_at later statuses=(0 0)
+  mapfile -t later < <(with_dependents deploy)
   lock_builds
   began_at=$(now)
   begin_reports
-  maven verify -Pno-static-checks,further -Denforcer.skip=true -Dmdep.analyze.skip=true | time_stages || status=$?
+  # Nothing goes through this pipe. A job in the background would ignore Ctrl-C, and so would all that it starts.
+  logged_playbooks | verify_further -pl "$(joined "${later[@]/#/!}")" || statuses=("${PIPESTATUS[@]}")
+  status=${statuses[1]}
+  unless_unavailable "the playbooks" report_playbooks "${statuses[0]}" || status=$?
+  if [ "$status" = 0 ]; then
+    select_tests "${later[@]}" && verify_further -Dtidemark.selected || status=$?
+  fi
   slowest_tests
   judge_tests "$status" || status=$?
   [ "$status" != 0 ] || mark_built "$began_at"
@@ -112,12 +120,22 @@ further_tests() {
   return "$status"
 }
 
+verify_further() { maven verify -Pno-static-checks,further -Denforcer.skip=true -Dmdep.analyze.skip=true "$@" | time_stages; }
+
+logged_playbooks() { run_stage playbooks ensemble_playbooks >"$playbooks_log" 2>&1 9<&-; }
+
+# report_playbooks STATUS: prints their output, and returns STATUS.
+report_playbooks() {
+  cat "$playbooks_log"
+  return "$1"
+}
+
 ensemble_playbooks() {
   if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
     say "the playbooks' hosts need root on Debian"
     return 69
   fi
-  "$root/deploy/acceptance/run" ensemble
+  "$root/deploy/acceptance/run" ensemble --home "$(distribution)"
 }
 
 skipped_stages=()
