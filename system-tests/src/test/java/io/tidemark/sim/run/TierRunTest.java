@@ -77,7 +77,7 @@ final class TierRunTest {
         "RETENTION_NEEDS_NO_STORE, ServesWithoutStore, 8",
         "FOLLOWER_YIELDS_TIER_READS, ServesWithoutStore, 33",
         "FOLLOWER_COPIES_WITHOUT_STORE, ServesWithoutStore, 135",
-        "LEADER_SENDS_RESTART_POINT, ServesWithoutStore, 11",
+        "LEADER_SENDS_RESTART_POINT, ServesWithoutStore, 28",
         "LEADER_WITHOUT_STORE_HANDS_OVER, ServesWithoutStore, 22",
         "LOST_OBJECTS_ARE_NOTICED, TierReadsAsLog, 26"
     })
