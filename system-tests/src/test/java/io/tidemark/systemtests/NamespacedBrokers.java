@@ -1,14 +1,12 @@
 package io.tidemark.systemtests;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.tidemark.chaos.broker.ChaosBroker;
 import io.tidemark.chaos.broker.Switches;
 import io.tidemark.chaos.cluster.Distribution;
 import io.tidemark.chaos.machine.HarnessClasses;
+import io.tidemark.chaos.machine.Shell;
 import io.tidemark.model.Endpoint;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,13 +23,12 @@ final class NamespacedBrokers {
     static final int FAR_BROKER = 3;
 
     private static final long PID = ProcessHandle.current().pid();
-    private static final String NAMESPACE = "tn" + PID;
-    private static final String INSIDE = "ip netns exec " + NAMESPACE + " ";
 
     /** Of the range that is reserved for tests of networks (RFC 2544). The addresses are new, so all their ports are free. */
     private static final String NEAR = "198.19." + (PID % 256) + ".253";
 
     private static final String FAR = "198.19." + (PID % 256) + ".254";
+    private static final FarHost HOST = new FarHost("tn" + PID, NEAR, FAR);
     private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
 
     private final Path directory;
@@ -45,14 +42,8 @@ final class NamespacedBrokers {
         return List.of(new Endpoint(NEAR, 9001), new Endpoint(NEAR, 9002), new Endpoint(FAR, 9003));
     }
 
-    void start() throws IOException, InterruptedException {
-        run("ip netns add " + NAMESPACE);
-        run("ip link add " + NAMESPACE + " type veth peer name far netns " + NAMESPACE);
-        run("ip address add " + NEAR + "/30 dev " + NAMESPACE);
-        run("ip link set " + NAMESPACE + " up");
-        run(INSIDE + "ip address add " + FAR + "/30 dev far");
-        run(INSIDE + "ip link set far up");
-        run(INSIDE + "ip link set lo up");
+    void start() throws IOException {
+        HOST.create();
         String zooKeeper = HOME.resolve("bin/tidemark-zookeeper").toString();
         launch("zookeeper", List.of(zooKeeper, "--data-dir", "data", "--port", "9000", "--host", NEAR));
         for (int id = 1; id <= FAR_BROKER; id++) {
@@ -60,37 +51,33 @@ final class NamespacedBrokers {
         }
     }
 
-    void stop() throws IOException, InterruptedException {
+    void stop() throws InterruptedException {
         for (Process process : processes.values()) {
             process.destroyForcibly().waitFor();
         }
-        try {
-            run("ip link delete " + NAMESPACE);
-        } finally {
-            run("ip netns delete " + NAMESPACE);
-        }
+        HOST.delete();
     }
 
     Switches switches(int broker) {
         return new Switches(directory.resolve("switches-" + broker));
     }
 
-    void signal(int broker, String signal) throws IOException, InterruptedException {
-        run("kill -" + signal + " "
+    void signal(int broker, String signal) {
+        Shell.run("kill -" + signal + " "
                 + Objects.requireNonNull(processes.get("broker-" + broker)).pid());
     }
 
     /** Of the far broker's packets, in each direction. */
-    void losePackets(int percent) throws IOException, InterruptedException {
-        run(INSIDE + "nft add table inet loss");
+    void losePackets(int percent) {
+        HOST.nft("add table inet loss");
         for (String hook : List.of("input", "output")) {
-            run(INSIDE + "nft add chain inet loss " + hook + " { type filter hook " + hook + " priority 0 ; }");
-            run(INSIDE + "nft add rule inet loss " + hook + " numgen random mod 100 < " + percent + " drop");
+            HOST.nft("add chain inet loss " + hook + " { type filter hook " + hook + " priority 0 ; }");
+            HOST.nft("add rule inet loss " + hook + " numgen random mod 100 < " + percent + " drop");
         }
     }
 
-    void loseNoPackets() throws IOException, InterruptedException {
-        run(INSIDE + "nft delete table inet loss");
+    void loseNoPackets() {
+        HOST.nft("delete table inet loss");
     }
 
     private void startBroker(int id, Endpoint address) throws IOException {
@@ -106,7 +93,7 @@ final class NamespacedBrokers {
                         "peer.listeners=peer://" + address.host() + ":0",
                         "http.listeners=http://" + address.host() + ":0"));
         List<String> command =
-                new ArrayList<>(id == FAR_BROKER ? List.of(INSIDE.strip().split(" ", -1)) : List.of());
+                new ArrayList<>(id == FAR_BROKER ? List.of(HOST.inside().strip().split(" ", -1)) : List.of());
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
@@ -130,13 +117,5 @@ final class NamespacedBrokers {
                 .redirectOutput(directory.resolve(name + ".out").toFile());
         builder.environment().put("TIDEMARK_LOG_DIR", directory.toString());
         processes.put(name, builder.start());
-    }
-
-    private static void run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command.split(" ", -1))
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s: %s", command, output).isZero();
     }
 }

@@ -1,11 +1,9 @@
 package io.tidemark.systemtests;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.model.Endpoint;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,13 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("netns")
 final class SilentCutIT {
     private static final long PID = ProcessHandle.current().pid();
-    private static final String NAMESPACE = "tm" + PID;
-    private static final String INSIDE = "ip netns exec " + NAMESPACE + " ";
 
     /** Of the range that is reserved for tests of networks (RFC 2544). The addresses are new, so all their ports are free. */
     private static final String NEAR = "198.18." + (PID % 256) + ".1";
 
     private static final String FAR = "198.18." + (PID % 256) + ".2";
+    private static final FarHost HOST = new FarHost("tm" + PID, NEAR, FAR);
     private static final List<Endpoint> BROKERS =
             List.of(new Endpoint(NEAR, 9001), new Endpoint(NEAR, 9002), new Endpoint(FAR, 9003));
     private static final Path BIN = Path.of(System.getProperty("tidemark.home"), "bin");
@@ -45,13 +42,7 @@ final class SilentCutIT {
 
     @BeforeEach
     void start() throws Exception {
-        run("ip netns add " + NAMESPACE);
-        run("ip link add " + NAMESPACE + " type veth peer name far netns " + NAMESPACE);
-        run("ip address add " + NEAR + "/30 dev " + NAMESPACE);
-        run("ip link set " + NAMESPACE + " up");
-        run(INSIDE + "ip address add " + FAR + "/30 dev far");
-        run(INSIDE + "ip link set far up");
-        run(INSIDE + "ip link set lo up");
+        HOST.create();
         launch("zookeeper", "tidemark-zookeeper --data-dir data --port 9000 --host " + NEAR);
         for (int id = 1; id <= BROKERS.size(); id++) {
             Endpoint address = BROKERS.get(id - 1);
@@ -67,7 +58,7 @@ final class SilentCutIT {
                             "http.listeners=http://" + address.host() + ":0"));
             launch(
                     "broker-" + id,
-                    (address.host().equals(FAR) ? INSIDE : "") + "tidemark-server --config ../" + id + ".properties");
+                    (address.host().equals(FAR) ? HOST.inside() : "") + "tidemark-server --config ../" + id + ".properties");
         }
     }
 
@@ -76,11 +67,7 @@ final class SilentCutIT {
         for (Process process : processes) {
             process.destroyForcibly().waitFor();
         }
-        try {
-            run("ip link delete " + NAMESPACE);
-        } finally {
-            run("ip netns delete " + NAMESPACE);
-        }
+        HOST.delete();
     }
 
     // I20. Fails if: BrokerChange waits for a refused connection before it takes a broker without a node for lost
@@ -90,17 +77,17 @@ final class SilentCutIT {
         try (LoadedTopic topic = new LoadedTopic(BROKERS, System::nanoTime, patiently()::until)) {
             // given
             topic.leadBy(3);
-            run(INSIDE + "nft add table inet cut");
+            HOST.nft("add table inet cut");
 
             // when
             long cutNs = System.nanoTime();
-            run(INSIDE + "nft " + dropAll("input") + " ; " + dropAll("output"));
+            HOST.nft(dropAll("input") + " ; " + dropAll("output"));
             patiently().until(() -> List.of(1, 2).contains(topic.stateAt(1).leader()));
             long electedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - cutNs);
             topic.awaitAcks();
             System.out.println("after a silent cut: a new leader in " + electedMs + " ms, the next acknowledgement in "
                     + topic.longestPauseSince(cutNs).toMillis() + " ms");
-            run(INSIDE + "nft delete table inet cut");
+            HOST.nft("delete table inet cut");
 
             // then
             patiently()
@@ -125,14 +112,6 @@ final class SilentCutIT {
         builder.environment().put("TIDEMARK_LOG_DIR", own.toString());
         builder.environment().put("TIDEMARK_HEAP_OPTS", "-Xmx512m");
         processes.add(builder.start());
-    }
-
-    private static void run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command.split(" ", -1))
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s: %s", command, said).isZero();
     }
 
     private static ConditionFactory patiently() {
