@@ -41,7 +41,7 @@ clean_build() {
     slowest_tests
     judge_tests "$status" || status=$?
   fi
-  await_static_checks "$status" && mark_built "$began_at"
+  await_static_checks "$status" && mark_built "$began_at" && touch -d "@$began_at" "$root/system-tests/target/sim.stamp"
 }
 
 further_classes() {
@@ -72,11 +72,11 @@ offer_outside_programs() {
 
 further_stages() {
   local status=0 simulator
-  run_stage shellcheck unless_unavailable shellcheck "$root/build-tools/lint-scripts" || return
   require_system_tests sim
   copy_simulator || return
   run_stage simulator idle_simulator >"$simulator_copy/output" 2>&1 &
   simulator=$!
+  run_stage shellcheck unless_unavailable shellcheck "$root/build-tools/lint-scripts" || return
   stage set-up "the releases, Kafka's clients, S3Proxy, a browser, two shells, and what the Python example needs"
   run_stage set-up offer_outside_programs || return
   run_stage "integration tests and playbooks" further_tests || return
