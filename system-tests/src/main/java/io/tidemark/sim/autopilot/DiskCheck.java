@@ -5,6 +5,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
+import io.tidemark.sim.check.StoredMove;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;

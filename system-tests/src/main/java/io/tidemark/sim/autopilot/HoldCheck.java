@@ -4,6 +4,7 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
+import io.tidemark.sim.check.StoredMove;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

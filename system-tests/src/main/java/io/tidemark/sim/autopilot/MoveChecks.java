@@ -12,6 +12,7 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.check.StoredMove;
 import io.tidemark.sim.client.Racks;
 import io.tidemark.sim.plan.AutopilotPlan;
 import io.tidemark.sim.plan.SimPlan;

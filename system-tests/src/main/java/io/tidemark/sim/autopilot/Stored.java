@@ -2,7 +2,6 @@ package io.tidemark.sim.autopilot;
 
 import io.tidemark.coordination.cluster.RestoreFence;
 import io.tidemark.coordination.zookeeper.ZkCodec;
-import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
@@ -10,18 +9,16 @@ import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
-import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.check.StoredMove;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What ZooKeeper holds at one time about brokers, partitions and moves. The checks compare two of these. Immutable. */
@@ -94,7 +91,7 @@ record Stored(
                                 ? null
                                 : ZkCodec.decodeBroker(id, node).orThrow());
             } else if (path.equals(ZkPaths.REASSIGNMENTS + "/" + name)) {
-                all.compute(name, (id, old) -> node == null ? null : read(id, node, tree));
+                all.compute(name, (id, old) -> node == null ? null : StoredMove.read(tree, id));
             }
         }
         SortedMap<TopicPartition, PartitionState> recorded = new TreeMap<>();
@@ -103,21 +100,5 @@ record Stored(
                 .forEach(each -> recorded.put(
                         each, Objects.requireNonNull(cluster.checks().recorded(each))));
         return new Stored(epoch, decided, registered, recorded, all);
-    }
-
-    /** The moves of a run fit into one chunk. */
-    private static List<StoredMove> read(String id, ZkNode node, ZkTree tree) {
-        ZkContent.Reassignment header =
-                ZkCodec.decodeReassignment(id, node.data()).orThrow();
-        ZkNode chunk = Objects.requireNonNull(
-                tree.get(ZkPaths.reassignmentChunk(id, 0)).value());
-        List<PartitionMove> moves = ZkCodec.decodeMoves(id, 0, chunk.data()).orThrow();
-        Optional<Duty> duty = Optional.of(header.note().duty())
-                .filter(word -> !word.isEmpty())
-                .map(word -> Duty.valueOf(word.toUpperCase(Locale.ROOT)));
-        return IntStream.range(0, moves.size())
-                .mapToObj(i ->
-                        new StoredMove(id, duty, moves.get(i), header.marks().charAt(i)))
-                .toList();
     }
 }

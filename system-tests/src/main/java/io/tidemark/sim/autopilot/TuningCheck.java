@@ -2,6 +2,7 @@ package io.tidemark.sim.autopilot;
 
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.sim.check.StoredMove;
 import io.tidemark.sim.plan.FleetPlan;
 import io.tidemark.sim.plan.SimPlan;
 import java.util.List;

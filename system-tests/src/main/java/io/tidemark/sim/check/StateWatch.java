@@ -218,7 +218,7 @@ final class StateWatch implements ZkTree.Changes {
         if (movedByAutopilot.remove(step.partition()) && !moving) {
             momentsOfAutopilotsEnds.add(step.moment());
         }
-        if (moving && AutopilotMoves.isOpen(tree, step.partition())) {
+        if (moving && StoredMove.isMovedByAutopilot(tree, step.partition())) {
             movedByAutopilot.add(step.partition());
         }
     }

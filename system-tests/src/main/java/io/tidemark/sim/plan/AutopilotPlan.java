@@ -23,10 +23,6 @@ public record AutopilotPlan(Mode mode, int goneMs, int settleMs, int throttle, i
         return new AutopilotPlan(mode, NEVER_GONE_MS, LEAST_SETTLE_MS, MOST_THROTTLE, 0, 0);
     }
 
-    public AutopilotPlan withSettleMs(int other) {
-        return new AutopilotPlan(mode, goneMs, other, throttle, silenceMs, slowMs);
-    }
-
     public AutopilotPlan withSilenceMs(int other) {
         return new AutopilotPlan(mode, goneMs, settleMs, throttle, other, slowMs);
     }
