@@ -383,6 +383,7 @@ public final class RunCheck {
                 healedNanos,
                 recoveryMs,
                 "all in sync: " + Outage.text(inSyncMs) + ", all writable: " + Outage.text(writableMs));
+        findings.add(samples.lateCopies(healedNanos));
         return recoveryMs;
     }
 

@@ -8,11 +8,14 @@ import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** What the brokers' own words show. Pure; the samples are in the order of time. */
 record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
@@ -36,13 +39,21 @@ record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
                 if (now.highWatermark() >= 0 && now.highWatermark() < earlier) {
                     String text = name(now) + " on " + host + ": from " + earlier + " to " + now.highWatermark();
                     boolean wasMoved = now.logEndOffset() < earlier
-                            && excuses.wasMovedBetween(text, before.timeNanos(), sample.timeNanos());
+                            && (isCopying(before, now.key())
+                                    || isCopying(sample, now.key())
+                                    || excuses.wasMovedBetween(text, before.timeNanos(), sample.timeNanos()));
                     falls.add(Example.of(sample.timeNanos(), text)
                             .allowedIf(wasMoved || repairs.claim(host, text, sample.timeNanos())));
                 }
             }
         }
         return Finding.of("high-watermark-fell", "a replica's high watermark decreased without a restart", falls);
+    }
+
+    private static boolean isCopying(Sample sample, int key) {
+        return sample.partition(key)
+                .filter(partition -> partition.copying().contains(sample.broker()))
+                .isPresent();
     }
 
     /** All brokers, at all times, name the same leader for a leader epoch. */
@@ -89,6 +100,38 @@ record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
             }
         }
         return Outage.NEVER;
+    }
+
+    /** The autopilot's copies that {@link #inSyncMs} has not waited for. Each must get in sync or be taken back later. */
+    Finding lateCopies(long sinceNanos) {
+        ClusterView view = new ClusterView(plan);
+        Iterator<Sample> rest = samples.iterator();
+        while (rest.hasNext() && !view.isInSyncSince(sinceNanos)) {
+            view.add(rest.next());
+        }
+        Set<String> open = copies(view);
+        List<Example> late = new ArrayList<>();
+        while (rest.hasNext() && !open.isEmpty()) {
+            Sample sample = rest.next();
+            view.add(sample);
+            Set<String> still = copies(view);
+            String time = Outage.text(TimeUnit.NANOSECONDS.toMillis(sample.timeNanos() - sinceNanos));
+            open.stream()
+                    .filter(copy -> !still.contains(copy))
+                    .map(copy -> Example.of(sample.timeNanos(), copy + " ended " + time + " after the final heal"))
+                    .forEach(ended -> late.add(ended.allowedIf(true)));
+            open.retainAll(still);
+        }
+        open.forEach(copy -> late.add(Example.of(sinceNanos, copy + " never ended")));
+        return Finding.of("copy-outlasts-recovery", "the autopilot was still adding a replica after the recovery", late);
+    }
+
+    private Set<String> copies(ClusterView view) {
+        return IntStream.range(0, plan.partitions().size())
+                .boxed()
+                .flatMap(key -> view.state(key).stream())
+                .flatMap(state -> state.copying().stream().map(id -> "the copy of " + name(state) + " to broker " + id))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     ClusterView lastView() {

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -40,6 +41,7 @@ public record Sample(
      * @param leader -1 while there is none
      * @param highWatermark of the broker's own replica, -1 without one
      * @param logEndOffset likewise
+     * @param copying the replicas that the autopilot is adding, until they are in sync; they are not among {@code replicas}
      */
     public record Partition(
             int key,
@@ -49,11 +51,14 @@ public record Sample(
             List<Integer> replicas,
             List<Integer> isr,
             long highWatermark,
-            long logEndOffset) {
+            long logEndOffset,
+            List<Integer> copying) {
         /** Copies the lists. */
         public Partition {
             replicas = List.copyOf(replicas);
             isr = List.copyOf(isr);
+            // The folders of earlier runs lack it.
+            copying = List.copyOf(Objects.requireNonNullElse(copying, List.of()));
         }
     }
 

@@ -96,7 +96,6 @@ final class BrokerProbe implements AutoCloseable {
             Metadata.Partition state = metadata.partition(name);
             Optional<BrokerReplicas.Replica> own = held.replicas().stream()
                     .filter(replica -> replica.partition().equals(name) && replica.role() != BrokerReplicas.Role.STRAY)
-                    .filter(replica -> state != null && !isUnfinishedCopy(state, id))
                     .findFirst();
             if (state != null) {
                 described.add(new Sample.Partition(
@@ -109,13 +108,16 @@ final class BrokerProbe implements AutoCloseable {
                                 .toList(),
                         state.isr(),
                         own.map(BrokerReplicas.Replica::highWatermark).orElse(-1L),
-                        own.map(BrokerReplicas.Replica::logEndOffset).orElse(-1L)));
+                        own.map(BrokerReplicas.Replica::logEndOffset).orElse(-1L),
+                        state.replicas().stream()
+                                .filter(broker -> isUnfinishedCopy(state, broker))
+                                .toList()));
             }
         }
         return described;
     }
 
-    /** The autopilot may hold a copy for minutes, or delete it and begin again. It is judged as a replica once it is in sync. */
+    /** The autopilot may hold a copy for minutes, or delete it and begin again. So it is timed apart from the recovery. */
     private boolean isUnfinishedCopy(Metadata.Partition state, int broker) {
         return hasAutopilot && state.adding().contains(broker) && !state.isr().contains(broker);
     }

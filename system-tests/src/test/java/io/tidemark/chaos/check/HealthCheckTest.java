@@ -155,7 +155,7 @@ final class HealthCheckTest {
             for (int broker : BOTH) {
                 long end = 100 + second - (broker == 1 ? 0 : lagOfFollower.applyAsLong(second));
                 List<Sample.Partition> partitions = IntStream.range(0, KEYS)
-                        .mapToObj(key -> new Sample.Partition(key, 1, 1, epoch, replicas, isr, end, end))
+                        .mapToObj(key -> new Sample.Partition(key, 1, 1, epoch, replicas, isr, end, end, List.of()))
                         .toList();
                 run.recording.sampled(new Sample(run.recording.nowNanos(), broker, 1, 1, partitions, Map.of()));
             }

@@ -119,7 +119,7 @@ public final class ScriptedRun {
         partitionEpoch++;
         List<Sample.Partition> partitions = IntStream.range(0, PLAN.partitions().size())
                 .mapToObj(key -> new Sample.Partition(
-                        key, leader, leaderEpoch, partitionEpoch, BOTH, isr, highWatermark, highWatermark))
+                        key, leader, leaderEpoch, partitionEpoch, BOTH, isr, highWatermark, highWatermark, List.of()))
                 .toList();
         BOTH.forEach(
                 broker -> recording.sampled(new Sample(recording.nowNanos(), broker, pid, 1, partitions, Map.of())));
