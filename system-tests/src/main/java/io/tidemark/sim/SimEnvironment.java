@@ -295,7 +295,7 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
 
     @Override
     public TaskFailureHandler taskFailures() {
-        return (runner, failure) -> onTaskFailure(new IllegalStateException(runner + " failed", failure));
+        return (runner, failure) -> onTaskFailure(new IllegalStateException(runner + " failed: " + failure, failure));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.tidemark.sim.client.Racks;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -26,11 +27,20 @@ record DueRepairs(
 
     /** In words; empty if none is due. */
     Optional<String> first() {
+        return firstOf(this::hasSoundSource);
+    }
+
+    /** Whether one would be due, but for flipped bits in all copies that are in sync. */
+    boolean isAnyWithoutSource() {
+        return firstOf(state -> !hasSoundSource(state)).isPresent();
+    }
+
+    private Optional<String> firstOf(Predicate<PartitionState> isWanted) {
         if (stored.waitsForRestore() || isMassOutage()) {
             return Optional.empty();
         }
         return stored.states().values().stream()
-                .filter(this::canMove)
+                .filter(state -> state.hasLeader() && isWanted.test(state) && !isOperators(state))
                 .flatMap(state -> due(state).map(what -> what + ": " + state).stream())
                 .findFirst();
     }
@@ -63,9 +73,9 @@ record DueRepairs(
         return Optional.empty();
     }
 
-    /** A flipped bit may need an operator or the lost broker, and an operator's move goes first. */
-    private boolean canMove(PartitionState state) {
-        return state.hasLeader() && !cluster.checks().isDamaged(state.partition()) && !isOperators(state);
+    /** A new replica cannot copy past a flipped bit. */
+    private boolean hasSoundSource(PartitionState state) {
+        return !cluster.checks().damagedBrokers(state.partition()).containsAll(state.isrIds());
     }
 
     private boolean isOperators(PartitionState state) {

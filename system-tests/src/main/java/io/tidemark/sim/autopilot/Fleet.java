@@ -1,10 +1,12 @@
 package io.tidemark.sim.autopilot;
 
 import io.tidemark.model.AutopilotStatus.Mode;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.client.Racks;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.FleetFault;
 import io.tidemark.sim.plan.FleetPlan;
 import io.tidemark.sim.plan.SimFault;
@@ -14,6 +16,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /** The machines of a run in which the autopilot moves replicas: they are lost, added, filled and upgraded. */
@@ -28,6 +31,7 @@ public final class Fleet {
     private final FleetPlan fleet;
     private final CargoWriter cargo;
     private final MoveChecks checks;
+    private final Set<Integer> lost = new TreeSet<>();
     private final Set<AutopilotCoverage> seen = EnumSet.of(AutopilotCoverage.RUNS);
 
     /** Before the brokers start. */
@@ -72,6 +76,7 @@ public final class Fleet {
     public void strike(FleetFault fault, int brokerId) {
         SimHost host = cluster.machine(brokerId);
         if (fault instanceof FleetFault.Lose) {
+            lost.add(brokerId);
             host.away(true);
             cluster.powerLoss(brokerId);
         } else if (fault instanceof FleetFault.Add) {
@@ -82,6 +87,18 @@ public final class Fleet {
         } else if (fault instanceof FleetFault.FillDisk fill) {
             host.gauge().fill(host.disk(), fill.percent());
         }
+    }
+
+    /** Whether the autopilot has ever stored a move of the partition. */
+    public boolean wasMoved(TopicPartition partition) {
+        return !checks.movesOf(partition).isEmpty();
+    }
+
+    /** Whether the machine was ever lost, and with it what it had not flushed, or got that replica from the autopilot. */
+    public boolean wasLostOrAdded(int brokerId, TopicPartition partition) {
+        return lost.contains(brokerId)
+                || checks.movesOf(partition).stream()
+                        .anyMatch(move -> move.adding().contains(brokerId));
     }
 
     /**
@@ -95,12 +112,15 @@ public final class Fleet {
         if (!checks.stored().mode().demotes()) {
             set(Mode.REPAIR);
         }
-        if (checks.dueRepair().isPresent()) {
+        if (checks.dueRepairs().first().isPresent()) {
             seen.add(AutopilotCoverage.REPAIRED_AFTERWARDS);
         }
         MoveRule.A7.require(
-                poll(() -> checks.dueRepair().isEmpty(), REPAIRED_WITHIN),
-                () -> checks.dueRepair().orElseThrow());
+                poll(() -> checks.dueRepairs().first().isEmpty(), REPAIRED_WITHIN),
+                () -> checks.dueRepairs().first().orElseThrow());
+        if (checks.dueRepairs().isAnyWithoutSource()) {
+            cluster.checks().excuses().use(Excuse.NO_SOUND_SOURCE);
+        }
         set(Mode.ADVISE);
         cluster.hosts().values().forEach(this::bringBack);
     }

@@ -6,6 +6,7 @@ import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
@@ -16,6 +17,7 @@ import io.tidemark.sim.check.StoredMove;
 import io.tidemark.sim.client.Racks;
 import io.tidemark.sim.plan.AutopilotPlan;
 import io.tidemark.sim.plan.SimPlan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +51,7 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
     private final SortedSet<String> written = new TreeSet<>();
     private final SortedMap<TopicPartition, Spell> copiesUnderHold = new TreeMap<>();
     private final SortedSet<Integer> rebuilding = new TreeSet<>();
+    private final SortedMap<TopicPartition, List<PartitionMove>> planned = new TreeMap<>();
     private Stored stored = Stored.NOTHING;
     private long nextLookMs;
 
@@ -75,15 +78,14 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         return awareness;
     }
 
-    Optional<String> dueRepair() {
+    DueRepairs dueRepairs() {
         return new DueRepairs(
-                        cluster,
-                        stored,
-                        disks,
-                        racks,
-                        plan.fleet().orElseThrow().pinned(),
-                        rebuilding)
-                .first();
+                cluster, stored, disks, racks, plan.fleet().orElseThrow().pinned(), rebuilding);
+    }
+
+    /** All that the autopilot has ever stored for the partition. */
+    List<PartitionMove> movesOf(TopicPartition partition) {
+        return planned.getOrDefault(partition, List.of());
     }
 
     @Override
@@ -153,6 +155,8 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
     private void onStored(List<StoredMove> moves, Duty duty, Stored before) {
         for (StoredMove move : moves) {
             cluster.world().note(() -> "stored: " + move);
+            planned.computeIfAbsent(move.partition(), first -> new ArrayList<>())
+                    .add(move.move());
             holds.onBeginning(move, duty, before, stored);
             List<Integer> from = move.move().from();
             List<Integer> to = move.move().to();

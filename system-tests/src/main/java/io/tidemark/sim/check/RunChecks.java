@@ -390,6 +390,11 @@ public final class RunChecks {
         return !damaged(partition).isEmpty();
     }
 
+    /** The brokers whose copies still have a flipped bit. */
+    public List<Integer> damagedBrokers(TopicPartition partition) {
+        return damaged(partition).stream().map(ReplicaMirror::brokerId).toList();
+    }
+
     private List<ReplicaMirror> damaged(TopicPartition partition) {
         return mirrors.of(partition).stream().filter(mirror -> !mirror.scrub()).toList();
     }

@@ -23,9 +23,11 @@ import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.autopilot.Fleet;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.check.Violation;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.DiskFault;
 import io.tidemark.sim.plan.MoveRequest;
 import io.tidemark.sim.plan.OperatorRequest.Deletions;
@@ -69,14 +71,16 @@ final class DeletionWorkload {
 
     private final SimCluster cluster;
     private final SimPlan plan;
+    private final Optional<Fleet> fleet;
     private final Deletions deletions;
     private final RecopyOperator operator;
     private Cancellable timer = () -> {};
     private int turn;
 
-    private DeletionWorkload(SimCluster cluster, SimPlan plan, Deletions deletions) {
+    private DeletionWorkload(SimCluster cluster, SimPlan plan, Optional<Fleet> fleet, Deletions deletions) {
         this.cluster = cluster;
         this.plan = plan;
+        this.fleet = fleet;
         this.deletions = deletions;
         this.operator = new RecopyOperator(cluster);
     }
@@ -90,8 +94,8 @@ final class DeletionWorkload {
     }
 
     /** Configures the brokers, which must not have started yet. */
-    static Optional<DeletionWorkload> of(SimCluster cluster, SimPlan plan) {
-        Optional<DeletionWorkload> workload = in(plan).map(found -> new DeletionWorkload(cluster, plan, found));
+    static Optional<DeletionWorkload> of(SimCluster cluster, SimPlan plan, Optional<Fleet> fleet) {
+        Optional<DeletionWorkload> workload = in(plan).map(found -> new DeletionWorkload(cluster, plan, fleet, found));
         workload.ifPresent(DeletionWorkload::configure);
         return workload;
     }
@@ -244,7 +248,7 @@ final class DeletionWorkload {
         }
         if (replica.compaction().restarts() > 0
                 && deletions.waitMs() > plan.lengthMs() + LIMIT.toMillis()
-                && keepsAllCopies()) {
+                && !cluster.checks().excuses().useIf(Excuse.RESTARTED_COPY, mayBeBehind(brokerId, replica))) {
             throw new Violation(
                     "DeletionsWait",
                     "I27: broker " + brokerId + " was not waited for, and copied " + replica.partition() + " afresh");
@@ -252,11 +256,12 @@ final class DeletionWorkload {
     }
 
     /** A replica that has lost its end, or is new, may be behind what the others forgot when it had everything. */
-    private boolean keepsAllCopies() {
-        return plan.fleet().isEmpty()
-                && plan.faults().stream()
+    private boolean mayBeBehind(int brokerId, Partition replica) {
+        return fleet.filter(machines -> machines.wasLostOrAdded(brokerId, replica.partition()))
+                        .isPresent()
+                || plan.faults().stream()
                         .map(TimedFault::fault)
-                        .noneMatch(fault -> fault instanceof DiskFault.PowerLoss
+                        .anyMatch(fault -> fault instanceof DiskFault.PowerLoss
                                 || fault instanceof DiskFault.Wipe
                                 || fault instanceof DiskFault.FlipBits
                                 || fault instanceof MoveRequest.Reassign

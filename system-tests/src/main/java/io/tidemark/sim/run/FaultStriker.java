@@ -73,11 +73,9 @@ final class FaultStriker {
         this.backups = new SimZooKeeperBackups(cluster);
         this.roles = new Roles(cluster, levers);
         this.links = new TroubledLinks(cluster::disturb);
-        this.serving = new ServingCheck(cluster, levers, roles);
+        this.serving = new ServingCheck(cluster, levers, roles, fleet);
         // A mirror begins leader epochs for reasons of its own, so no fault is alone.
         mirrors.ifPresent(workload -> serving.end());
-        // So do the autopilot's moves.
-        fleet.ifPresent(machines -> serving.end());
     }
 
     /** Sets the timers of all faults, from this moment on. */

@@ -6,6 +6,8 @@ import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.autopilot.Fleet;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.plan.MoveRequest;
 import io.tidemark.sim.plan.NetworkFault;
 import io.tidemark.sim.plan.ProcessFault;
@@ -33,6 +35,7 @@ final class ServingCheck {
     private final SimCluster cluster;
     private final ClusterLevers levers;
     private final Roles roles;
+    private final Optional<Fleet> fleet;
     private final long timeoutNs;
     private final SortedMap<TopicPartition, Integer> epochsBefore = new TreeMap<>();
     private boolean struck;
@@ -40,10 +43,11 @@ final class ServingCheck {
     private long untilNs;
     private OptionalInt victim = OptionalInt.empty();
 
-    ServingCheck(SimCluster cluster, ClusterLevers levers, Roles roles) {
+    ServingCheck(SimCluster cluster, ClusterLevers levers, Roles roles, Optional<Fleet> fleet) {
         this.cluster = cluster;
         this.levers = levers;
         this.roles = roles;
+        this.fleet = fleet;
         this.timeoutNs = cluster.settings().unresponsiveTimeout().toNanos();
     }
 
@@ -62,6 +66,10 @@ final class ServingCheck {
             return;
         }
         victim = who.isPresent() ? roles.broker(who.get()) : OptionalInt.empty();
+        if (victim.isPresent() && cluster.machine(victim.getAsInt()).isAway()) {
+            // A spare has no process to strike.
+            return;
+        }
         sinceNs = cluster.world().clock().monotonicNs();
         untilNs = sinceNs + Duration.ofMillis(fault.lastsMs()).toNanos();
         cluster.checks()
@@ -95,7 +103,7 @@ final class ServingCheck {
         epochsBefore.forEach((partition, epoch) -> {
             PartitionState state = recorded(partition);
             require(
-                    state.leaderEpoch() - epoch <= (victim.isPresent() ? 1 : 0),
+                    state.leaderEpoch() - epoch <= (victim.isPresent() ? 1 : 0) || excusesMove(state),
                     "NoFlapping",
                     "too many elections",
                     state);
@@ -119,7 +127,7 @@ final class ServingCheck {
                 "broker " + broker + " is not replaced",
                 state);
         require(
-                leads(state.leader(), state.partition()),
+                leads(state.leader(), state.partition()) || excusesMove(state),
                 "LeaderServes",
                 "the leader does not know that it leads",
                 state);
@@ -134,11 +142,18 @@ final class ServingCheck {
                 "broker " + broker + " says that it is ready",
                 state);
         require(
-                !state.inIsr(broker) || state.isr().size() <= state.effectiveMinIsr(),
+                !state.inIsr(broker) || state.isr().size() <= state.effectiveMinIsr() || excusesMove(state),
                 "LeaderServes",
                 "broker " + broker + " is in the ISR",
                 state);
         require(!leads(broker, state.partition()), "LeaderServes", "broker " + broker + " has not stepped down", state);
+    }
+
+    /** A move begins leader epochs and adds to the in-sync set at times of its own. The victim must still lose the leadership. */
+    private boolean excusesMove(PartitionState state) {
+        boolean wasMoved =
+                fleet.filter(machines -> machines.wasMoved(state.partition())).isPresent();
+        return cluster.checks().excuses().useIf(Excuse.MOVED_IN_FAILOVER, wasMoved);
     }
 
     private boolean leads(int broker, TopicPartition partition) {

@@ -96,7 +96,7 @@ public final class SimRun {
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
         this.transactions = new TxnWorkload(cluster, site, topics);
-        this.deletions = DeletionWorkload.of(cluster, plan);
+        this.deletions = DeletionWorkload.of(cluster, plan, fleet);
         if (hasWrongClock(plan)) {
             world.afterEach(new ClockCheck(cluster, topics)::afterEvent);
         }

@@ -92,7 +92,8 @@ final class AbsenceRunTest {
         SimCluster cluster = cluster(byTimeAlone);
         TimedFault deletions = new TimedFault(0, new OperatorRequest.Deletions(50, 0, 1_000));
         SimPlan plan = new SimPlan(1, ClusterShape.DEFAULT, byTimeAlone, List.of(deletions), List.of(), 0);
-        DeletionWorkload workload = DeletionWorkload.of(cluster, plan).orElseThrow();
+        DeletionWorkload workload =
+                DeletionWorkload.of(cluster, plan, Optional.empty()).orElseThrow();
         cluster.checks().overlook("DeletedStays");
         cluster.startAll(LIMIT);
         workload.createTopic();
@@ -114,7 +115,8 @@ final class AbsenceRunTest {
         TopicPartition offsets = SimCluster.offsetsOf("kept");
         TimedFault deletions = new TimedFault(0, new OperatorRequest.Deletions(50, 0, 0));
         SimPlan plan = new SimPlan(1, ClusterShape.DEFAULT, SafetyRules.ALL, List.of(deletions), List.of(), 0);
-        DeletionWorkload workload = DeletionWorkload.of(cluster, plan).orElseThrow();
+        DeletionWorkload workload =
+                DeletionWorkload.of(cluster, plan, Optional.empty()).orElseThrow();
         cluster.machine(3).configure("group.memory.max.bytes", 1);
         cluster.startAll(LIMIT);
         workload.createTopic();
@@ -145,7 +147,8 @@ final class AbsenceRunTest {
         TopicPartition ids = SimCluster.TRANSACTIONS;
         TimedFault deletions = new TimedFault(0, new OperatorRequest.Deletions(50, 0, 0));
         SimPlan plan = new SimPlan(1, ClusterShape.DEFAULT, SafetyRules.ALL, List.of(deletions), List.of(), 0);
-        DeletionWorkload workload = DeletionWorkload.of(cluster, plan).orElseThrow();
+        DeletionWorkload workload =
+                DeletionWorkload.of(cluster, plan, Optional.empty()).orElseThrow();
         cluster.startAll(LIMIT);
         workload.createTopic();
         workload.prepare();
