@@ -111,6 +111,10 @@ final class ClientHistory {
     final class Reader {
         private final CopiedLog log;
         private final Isolation isolation;
+
+        /** What the current process has got. */
+        private final List<RecordMark> got = new ArrayList<>();
+
         private int process;
         private long next = -1;
 
@@ -130,16 +134,20 @@ final class ClientHistory {
             }
             if (next < 0 || mayHaveLostItsPlace(records.get(0).offset())) {
                 process = newProcess();
+                got.clear();
             }
+            got.addAll(records);
             reads.add(new Read(process, log.partition().partition(), isolation, List.copyOf(records), tick()));
             next = records.get(records.size() - 1).offset() + 1;
         }
 
-        /** One that has gone back may have passed any number of offsets without records before. */
+        /**
+         * One that has gone back may have passed any number of offsets without records before. One that goes on at the next offset has
+         * still missed the records that have replaced those it got.
+         */
         private boolean mayHaveLostItsPlace(long offset) {
-            return offset != next
-                    && log.excuses(
-                            Excuse.POLL_BEHIND_LOSS, !log.isSoundPosition(offset < next ? Long.MAX_VALUE : offset));
+            boolean isBehindLoss = !log.isSoundPosition(offset < next ? Long.MAX_VALUE : offset);
+            return log.excuses(Excuse.POLL_BEHIND_LOSS, isBehindLoss && (offset != next || log.hasReplacedAny(got)));
         }
     }
 

@@ -139,6 +139,17 @@ final class CopiedLog {
         return position <= lowestReset && isIntact() && !history.hasLostBelow(position);
     }
 
+    /** Whether one of these records is not in the batch that was last committed here at its offset. */
+    boolean hasReplacedAny(List<RecordMark> records) {
+        List<BatchMark> committed = cluster.checks().committed(partition, 0);
+        return records.stream()
+                .anyMatch(record -> committed.stream()
+                        .filter(batch -> batch.baseOffset() <= record.offset() && record.offset() <= batch.lastOffset())
+                        .reduce((earlier, later) -> later)
+                        .filter(batch -> !record.equals(batch.recordAt(record.offset())))
+                        .isPresent());
+    }
+
     /** Whether no disaster has taken a committed batch. */
     boolean isIntact() {
         return cluster.checks().isIntact(partition);

@@ -18,6 +18,7 @@ import io.tidemark.sim.plan.MirrorPlan.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,6 +146,30 @@ final class MirrorChecksTest {
         reader.onPoll(List.of(new RecordMark(2, "k", "v2")));
 
         assertThatThrownBy(() -> rig.link.compare(false)).hasMessageStartingWith("history_poll_skip");
+    }
+
+    // Fails if: ClientHistory.Reader takes a poll at the next offset for a continuation always, or never behind a loss
+    @Test
+    void shouldExcuseAPollAtTheNextOffsetOnlyBehindAReplacedRecord() {
+        MirrorRig rig = linked(SafetyRules.ALL);
+        IntStream.range(0, 5).forEach(id -> send(rig, rig.source, batch(rig, id, "v" + id)));
+        rig.settle();
+        ClientHistory.Reader early = rig.link.clientHistory().newReader(rig.log(), Isolation.READ_COMMITTED);
+        early.onPoll(List.of(new RecordMark(3, "k", "v3"), new RecordMark(4, "k", "v4")));
+        rig.cluster.brokerIds().forEach(rig.cluster::wipe);
+        rig.source.reelect(4);
+        rig.cluster.brokerIds().forEach(rig.cluster::start);
+        IntStream.range(5, 7).forEach(id -> send(rig, rig.source, batch(rig, id, "v" + id)));
+        rig.settle();
+
+        ClientHistory.Reader late = rig.link.clientHistory().newReader(rig.log(), Isolation.READ_COMMITTED);
+        late.onPoll(List.of(new RecordMark(4, "k", "v5")));
+        late.onPoll(List.of(new RecordMark(5, "k", "v6")));
+        assertThat(rig.counts.excuses().used()).doesNotContain(Excuse.POLL_BEHIND_LOSS);
+
+        early.onPoll(List.of(new RecordMark(5, "k", "v6")));
+        rig.link.compare(false);
+        assertThat(rig.counts.excuses().used()).contains(Excuse.POLL_BEHIND_LOSS);
     }
 
     // Fails if: ReadChecks.onFall() accepts any position once the source has lost a record
