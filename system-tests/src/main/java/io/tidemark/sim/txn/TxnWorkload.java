@@ -18,7 +18,9 @@ import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Topics;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.plan.DiskFault;
+import io.tidemark.sim.plan.FleetFault;
 import io.tidemark.sim.plan.SimPlan;
+import io.tidemark.sim.plan.TimedFault;
 import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.txn.TxnResponse;
 import java.time.Duration;
@@ -80,7 +82,9 @@ public final class TxnWorkload {
      * there too, and more transactions fit into a run.
      */
     public void configure(SimPlan plan) {
-        boolean losesPower = plan.faults().stream().anyMatch(timed -> timed.fault() instanceof DiskFault.PowerLoss);
+        boolean losesPower = plan.faults().stream()
+                .map(TimedFault::fault)
+                .anyMatch(fault -> fault instanceof DiskFault.PowerLoss || fault instanceof FleetFault.Lose);
         if (!plan.transactions().isEmpty() && !losesPower && plan.seed() % 2 != 0) {
             cluster.brokerIds().forEach(id -> cluster.machine(id).configure("transaction.flush.mode", "async"));
         }

@@ -79,6 +79,22 @@ final class FleetChecksTest {
         assertThat(result.counts().judged().excuses()).containsKey(Excuse.NO_SOUND_SOURCE);
     }
 
+    // Fails if: TxnWorkload turns the fsyncs of transactions off although machines are lost
+    @Test
+    void shouldKeepTransactionsWhenAllMachinesAreLost() {
+        RunResult result = WrittenPlans.run(1, """
+                brokers 3 session 600ms lag 400ms
+                autopilot repair
+                fleet spares 0 disk 200000
+                txn-producer 300 v2 timeout 300ms
+                length 700ms
+                at 500ms lose 1; at 500ms lose 2; at 500ms lose 3
+                at 600ms add 1; at 600ms add 2; at 600ms add 3
+                """);
+
+        assertThat(result).isInstanceOf(RunResult.Clean.class);
+    }
+
     // Fails if: Autopilot.onFailure() only logs; SimEnvironment.taskFailures() ignores a failure without a cause
     @Test
     void shouldFailARunInWhichAPlannerThrows() {
