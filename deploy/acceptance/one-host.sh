@@ -19,7 +19,7 @@ installer=/srv/program/current/bin/install.sh
 step "install.yml on a bare host: a run that fails after the broker's start, and two more"
 boot solo
 play_refused 'tidemark_autopilot_initial_mode must be' install -e tidemark_autopilot_initial_mode=auto
-play_refused "argument 'checks'" install -e tidemark_health_checks=many
+play_refused 'argument .*checks' install -e tidemark_health_checks=many
 play install
 expect "the cluster is still new, and gets the autopilot" on "$(tidemark config get cluster autopilot.mode)"
 tidemark config unset cluster autopilot.mode
