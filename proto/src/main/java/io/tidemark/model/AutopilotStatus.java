@@ -86,7 +86,8 @@ public record AutopilotStatus(
      * @param moves how many are advised or open
      * @param obstacles what cannot move and why; at most 20
      */
-    public record DutyStatus(Duty duty, State state, String reason, String remedy, int moves, List<Obstacle> obstacles) {
+    public record DutyStatus(
+            Duty duty, State state, String reason, String remedy, int moves, List<Obstacle> obstacles) {
         public DutyStatus {
             obstacles = List.copyOf(obstacles);
         }

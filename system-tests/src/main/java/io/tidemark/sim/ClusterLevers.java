@@ -36,8 +36,9 @@ public final class ClusterLevers {
     /** The controller as ZooKeeper has it, dead or alive. */
     public OptionalInt controller() {
         ZkNode node = cluster.zooKeeper().tree().get(ZkPaths.CONTROLLER).value();
-        Controller known =
-                node == null ? null : controllers.read(ZkPaths.CONTROLLER, node.data()).value();
+        Controller known = node == null
+                ? null
+                : controllers.read(ZkPaths.CONTROLLER, node.data()).value();
         return known == null ? OptionalInt.empty() : OptionalInt.of(known.brokerId());
     }
 

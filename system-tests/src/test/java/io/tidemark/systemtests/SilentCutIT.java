@@ -58,7 +58,8 @@ final class SilentCutIT {
                             "http.listeners=http://" + address.host() + ":0"));
             launch(
                     "broker-" + id,
-                    (address.host().equals(FAR) ? HOST.inside() : "") + "tidemark-server --config ../" + id + ".properties");
+                    (address.host().equals(FAR) ? HOST.inside() : "") + "tidemark-server --config ../" + id
+                            + ".properties");
         }
     }
 

@@ -39,7 +39,8 @@ final class AutopilotKeys {
             .doc("When tuning may copy replicas. Repairs run at any time.");
     private static final ConfigKey<Long> SILENCE = offOrMillis("broker.silence.timeout.ms", 300)
             .withDefault(Long.toString(DEFAULTS.silence().toMillis()))
-            .doc("How long a broker may be silent before the autopilot demotes it. Has no effect unless it is below broker.unresponsive.timeout.ms.");
+            .doc(
+                    "How long a broker may be silent before the autopilot demotes it. Has no effect unless it is below broker.unresponsive.timeout.ms.");
     private static final ConfigKey<Long> SLOW = offOrMillis("broker.slow.threshold.ms", 10)
             .withDefault(Long.toString(DEFAULTS.slow().toMillis()))
             .doc("How long after another follower one may confirm a batch before it counts as late.");

@@ -24,7 +24,12 @@ public final class Statuses {
                 List.of(new Hold("broker-down", false, "down " + text, "start " + text)),
                 List.of(
                         new DutyStatus(
-                                Duty.REBUILD, State.STUCK, "gone " + text, "add " + text, 0, List.of(new Obstacle("t", "t/0 " + text))),
+                                Duty.REBUILD,
+                                State.STUCK,
+                                "gone " + text,
+                                "add " + text,
+                                0,
+                                List.of(new Obstacle("t", "t/0 " + text))),
                         new DutyStatus(Duty.FILL, State.ADVISED, "empty", "", 1_200, List.of()),
                         new DutyStatus(Duty.LOAD, State.HELD, "hot", "start " + text, 1, List.of())),
                 List.of(

@@ -135,7 +135,8 @@ final class OpenFetches {
                 continue;
             }
             if ((isSilent || !target.isr().contains(broker)) && followers.isPreferred(partition, broker)) {
-                followers.onFailed(partition, ErrorCode.REQUEST_TIMED_OUT, cluster.clock().monotonicNs());
+                followers.onFailed(
+                        partition, ErrorCode.REQUEST_TIMED_OUT, cluster.clock().monotonicNs());
             }
             int source = followers.source(partition, target, cluster.metadata());
             if (source != broker) {

@@ -53,7 +53,9 @@ public final class AutopilotMapper {
                     .setReason(duty.reason())
                     .setRemedy(duty.remedy())
                     .setMoves(duty.moves())
-                    .addAllObstacles(duty.obstacles().stream().map(AutopilotMapper::obstacle).toList());
+                    .addAllObstacles(duty.obstacles().stream()
+                            .map(AutopilotMapper::obstacle)
+                            .toList());
         }
         for (Verdict verdict : status.verdicts()) {
             wire.addVerdictsBuilder()

@@ -47,7 +47,9 @@ final class AutopilotFindings {
      * @param unresponsive this broker's long limit; zero if the operator wants no detection at all
      */
     static List<Finding> ofSilenceTimeout(AutopilotSettings settings, Duration unresponsive) {
-        if (!settings.mode().demotes() || unresponsive.isZero() || settings.silence().compareTo(unresponsive) < 0) {
+        if (!settings.mode().demotes()
+                || unresponsive.isZero()
+                || settings.silence().compareTo(unresponsive) < 0) {
             return List.of();
         }
         return List.of(new Finding(

@@ -49,7 +49,9 @@ final class AutopilotApiTest {
         acls.add(new Acl(Acl.Permission.ALLOW, "eve", Access.toCluster(Access.Operation.DESCRIBE)));
         acls.add(new Acl(Acl.Permission.DENY, "eve", Access.toTopic(Access.Operation.DESCRIBE, "t")));
 
-        assertThat(describe(api, eve, true).getDuties(0).getObstaclesList()).extracting(AutopilotObstacle::getText).containsExactly("open/1: a");
+        assertThat(describe(api, eve, true).getDuties(0).getObstaclesList())
+                .extracting(AutopilotObstacle::getText)
+                .containsExactly("open/1: a");
         assertThat(describe(api, eve, true).getPlanList()).isEmpty();
         assertThat(AutopilotMapper.fromWire(describe(api, Caller.ANONYMOUS, true)))
                 .isEqualTo(all);

@@ -184,7 +184,8 @@ final class DutiesTest {
         bench.want(Duty.DISK, 0);
 
         assertThat(bench.rounds(20)).containsExactly("refused", "refused", "refused", "start disk", "refused");
-        assertThat(bench.status(Duty.REBUILD).obstacles()).containsExactly(new Obstacle("", "the controller says: no room for t-0"));
+        assertThat(bench.status(Duty.REBUILD).obstacles())
+                .containsExactly(new Obstacle("", "the controller says: no room for t-0"));
     }
 
     @Test

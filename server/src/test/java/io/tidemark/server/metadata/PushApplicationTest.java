@@ -238,7 +238,8 @@ final class PushApplicationTest {
         session.await(Isolation.READ_UNCOMMITTED, 1, 500, leftMs -> woken.addAll(session.takeMarked()));
         List<Runnable> queued = new ArrayList<>();
         LedReplicas led = new LedReplicas(replicas, queued::add);
-        Thread append = new Thread(() -> replica.appendAsLeader(Placeholder.unassigned().bytes(), 1, Acks.LEADER));
+        Thread append =
+                new Thread(() -> replica.appendAsLeader(Placeholder.unassigned().bytes(), 1, Acks.LEADER));
         Thread demotion = new Thread(() -> push(2, false, States.partition(0, nextLeader, 2, 2)));
 
         // Every operation of the disk needs its monitor.
@@ -248,7 +249,8 @@ final class PushApplicationTest {
             led.releaseWaiters();
             assertThat(queued).as("while it leads").isEmpty();
             demotion.start();
-            await().until(() -> demotion.getState() == Thread.State.WAITING && led.led().isEmpty());
+            await().until(() ->
+                    demotion.getState() == Thread.State.WAITING && led.led().isEmpty());
             assertThat(woken).isEmpty();
 
             led.releaseWaiters();

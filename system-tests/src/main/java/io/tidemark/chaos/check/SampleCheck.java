@@ -123,7 +123,8 @@ record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
             open.retainAll(still);
         }
         open.forEach(copy -> late.add(Example.of(sinceNanos, copy + " never ended")));
-        return Finding.of("copy-outlasts-recovery", "the autopilot was still adding a replica after the recovery", late);
+        return Finding.of(
+                "copy-outlasts-recovery", "the autopilot was still adding a replica after the recovery", late);
     }
 
     private Set<String> copies(ClusterView view) {

@@ -98,8 +98,7 @@ final class ControllerCalls {
     /** As ZooKeeper has it. */
     Optional<MirrorLink> link(String name) {
         ZkNode node = cluster.zooKeeper().tree().get(ZkPaths.link(name)).value();
-        return Optional.ofNullable(node)
-                .map(found -> links.read(name, found.data()));
+        return Optional.ofNullable(node).map(found -> links.read(name, found.data()));
     }
 
     private final class SyncCall implements Responder<SyncLinkResponse> {

@@ -54,7 +54,8 @@ final class VersionCheckTest {
     }
 
     private static Sample sample(int pid, int head, long end, Map<String, Double> metrics) {
-        Sample.Partition state = new Sample.Partition(0, head, pid, pid, ScriptedRun.BOTH, ScriptedRun.BOTH, end, end, List.of());
+        Sample.Partition state =
+                new Sample.Partition(0, head, pid, pid, ScriptedRun.BOTH, ScriptedRun.BOTH, end, end, List.of());
         return new Sample(0, 1, pid, head, List.of(state), metrics);
     }
 }

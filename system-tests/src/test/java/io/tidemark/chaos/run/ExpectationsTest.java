@@ -85,7 +85,12 @@ final class ExpectationsTest {
         List<TopicPartition> partitions = List.of(new TopicPartition("t", 0));
         Sample before = leads(9, 1, 100);
         Sample other = new Sample(
-                22, 2, 2, 1, List.of(new Sample.Partition(0, 2, 3, 3, List.of(1, 2), List.of(2), 100, 100, List.of())), Map.of());
+                22,
+                2,
+                2,
+                1,
+                List.of(new Sample.Partition(0, 2, 3, 3, List.of(1, 2), List.of(2), 100, 100, List.of())),
+                Map.of());
 
         assertThat(Expectations.isPassedOver(FAULT, List.of(before, other, leads(23, 4, 100)), partitions))
                 .isEmpty();

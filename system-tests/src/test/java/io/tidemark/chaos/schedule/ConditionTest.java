@@ -42,6 +42,11 @@ final class ConditionTest {
     private static Sample leads(int epoch, long highWatermark, long end) {
         List<Integer> all = List.of(1, 2, 3);
         return new Sample(
-                0, 1, 1, 1, List.of(new Sample.Partition(0, 1, epoch, epoch, all, all, highWatermark, end, List.of())), Map.of());
+                0,
+                1,
+                1,
+                1,
+                List.of(new Sample.Partition(0, 1, epoch, epoch, all, all, highWatermark, end, List.of())),
+                Map.of());
     }
 }

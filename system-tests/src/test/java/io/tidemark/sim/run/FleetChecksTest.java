@@ -99,7 +99,8 @@ final class FleetChecksTest {
     @Test
     void shouldFailARunInWhichAPlannerThrows() {
         SimRun run = new SimRun(RareSequence.planOf(DAMAGED + "length 3s\n", 1, SafetyRules.ALL), Trace.OFF);
-        var unused = run.cluster().world().scheduler().schedule(Duration.ofSeconds(3), () -> breakPlanners(run.cluster()));
+        var unused =
+                run.cluster().world().scheduler().schedule(Duration.ofSeconds(3), () -> breakPlanners(run.cluster()));
 
         assertThat(run.run())
                 .isInstanceOfSatisfying(
