@@ -68,7 +68,8 @@ final class FalseSilenceIT {
         }
     }
 
-    // Fails if: SilenceReports.areOthersWell() is always true; SilenceVerdict puts no process on probation
+    // Fails if: SilenceReports.areOthersWell() is always true; no broker probes its disks; SilenceVerdict puts no
+    // process on probation
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void shouldDemoteOnlyForALongPauseOrStallAndOnlyOnce() throws Exception {
@@ -86,10 +87,10 @@ final class FalseSilenceIT {
             requireElections(BUSY_LOOPS + " busy loops for each core", 0, this::starve);
         }
         requireElections(
-                "stalls of all appends", 0, () -> every(Duration.ofSeconds(10), () -> stall(List.of(1, 2, 3))));
+                "stalls of all appends", 0, () -> every(Duration.ofSeconds(10), () -> stall(List.of(1, 2, 3), "*")));
         requireElections("a pause of 2.5 s", 1, () -> pause(LONG_PAUSE));
         requireElections("further pauses of 2.5 s", 0, () -> every(Duration.ofMinutes(1), () -> pause(LONG_PAUSE)));
-        requireElections("a stall of one broker's appends", 1, () -> stall(List.of(2)));
+        requireElections("a stall of one broker's appends", 1, () -> stall(List.of(2), "*.log"));
 
         topics.forEach(LoadedTopic::requireWhole);
     }
@@ -133,9 +134,16 @@ final class FalseSilenceIT {
         brokers.signal(VICTIM, "CONT");
     }
 
-    private void stall(List<Integer> ids) {
-        ids.forEach(id -> brokers.switches(id).fileFaults("append:*.log:slow=" + LONG_PAUSE.toMillis()));
-        letPass(Duration.ofSeconds(1));
+    /** Each append to those files lasts until the end of the stall, whenever it begins. */
+    private void stall(List<Integer> ids, String files) {
+        long endNs = System.nanoTime() + LONG_PAUSE.toNanos();
+        for (long leftMs = LONG_PAUSE.toMillis();
+                leftMs > 0;
+                leftMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime())) {
+            String rule = "append:" + files + ":slow=" + leftMs;
+            ids.forEach(id -> brokers.switches(id).fileFaults(rule));
+            letPass(Duration.ofMillis(250));
+        }
         ids.forEach(id -> brokers.switches(id).fileFaults(""));
         letPass(LONG_PAUSE);
     }

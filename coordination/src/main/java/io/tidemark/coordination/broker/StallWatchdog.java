@@ -30,6 +30,7 @@ public final class StallWatchdog {
     private final List<Watched> watched = new CopyOnWriteArrayList<>();
     private final List<Watched> urgent = new CopyOnWriteArrayList<>();
     private volatile Optional<String> stall = Optional.empty();
+    private volatile Part diskProbe = () -> false;
 
     /** A thread or a disk. */
     @FunctionalInterface
@@ -87,6 +88,16 @@ public final class StallWatchdog {
     /** Whether the last {@link #checkUrgent} would have found a part with that limit too. Not part of the API. */
     public boolean hasUrgentStall(int checks) {
         return urgent.stream().anyMatch(each -> each.checks >= checks);
+    }
+
+    /** Sets what {@link #probeDisks} calls. Not part of the API. */
+    public void probeDisksWith(Part probe) {
+        diskProbe = probe;
+    }
+
+    /** Starts a write to the disks, or returns true if the last such write has not ended. Never blocks. Not part of the API. */
+    public boolean probeDisks() {
+        return diskProbe.isWaiting();
     }
 
     private void watchHeartbeat(String name, Heartbeat heartbeat) {

@@ -61,10 +61,14 @@ final class SilenceReports {
         return isStalled(brokerId) || isUnheard(brokerId);
     }
 
+    boolean isAnotherStalling(int brokerId) {
+        return stalling.stream().anyMatch(id -> id != brokerId);
+    }
+
     /** Whether there are other brokers, and none of them is stalling, or reported by any but this one. */
     boolean areOthersWell(int brokerId) {
         return brokers.size() > 1
-                && stalling.stream().allMatch(id -> id == brokerId)
+                && !isAnotherStalling(brokerId)
                 && reporters.entrySet().stream()
                         .allMatch(each ->
                                 each.getKey() == brokerId || each.getValue().equals(List.of(brokerId)));

@@ -133,7 +133,11 @@ final class SilentBrokers {
         if (found.isPresent() && !stalling) {
             LOG.info("acknowledgements of broker {} are held up: {}", ports.brokerId(), found.get());
         }
-        stalling = found.isPresent();
+        // The first broker to stall holds up the producers, so this one may get no append by which to notice that it
+        // stalls too.
+        stalling = found.isPresent()
+                || (reports.isAnotherStalling(ports.brokerId())
+                        && setup.watchdog().probeDisks());
         stalled = setup.watchdog().hasUrgentStall(SilenceHistory.ROUNDS);
     }
 

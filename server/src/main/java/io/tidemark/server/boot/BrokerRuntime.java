@@ -9,6 +9,7 @@ import io.tidemark.core.checkpoint.BootId;
 import io.tidemark.core.checkpoint.KernelBootId;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.CleanerConfig;
+import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.StorageConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
@@ -40,12 +41,14 @@ import io.tidemark.server.clock.CheckedFileTimes;
 import io.tidemark.server.clock.ClusterClock;
 import io.tidemark.server.grpc.EndOfLoopExecutor;
 import io.tidemark.server.grpc.NettyLoops;
+import io.tidemark.server.health.DiskProbe;
 import io.tidemark.server.health.Vitals;
 import io.tidemark.tiering.TierSettings;
 import io.tidemark.tiering.store.Bucket;
 import io.tidemark.tiering.store.StoreThreads;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -118,8 +121,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
         loops = new SystemEventLoops(platform.clock(), failures, new LoopMetrics(registry));
         watchedLoops =
                 vitals.watch(loops, HealthWatchdog.vitalLoops(config), name -> HealthWatchdog.isUrgent(name, config));
-        Files watched = vitals.watch(
-                withFaults(config.storage(), platform.disk()), config.storage().logDirectories());
+        Files watched = watch(withFaults(config.storage(), platform.disk()), config);
         files = new MeteredFiles(new CheckedFileTimes(watched, clock), new LogMetrics(registry), platform.clock());
         budget = ReplicaBudget.of(
                 machine.descriptors(),
@@ -136,6 +138,13 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     /** Called once, before the broker's components start. */
     void openStore() throws StartFailure {
         store = remote.open(scheduler, platform.clock(), randomness);
+    }
+
+    private Files watch(Files disk, BrokerConfig config) {
+        List<Path> directories = config.storage().logDirectories();
+        boolean fsyncs = config.log().flush().mode() == FlushMode.SYNC;
+        vitals.watchdog().probeDisksWith(new DiskProbe(disk, directories, fsyncs, pool("tidemark-disk-probe", 1)));
+        return vitals.watch(disk, directories);
     }
 
     private void logThreads(Machine machine) {
