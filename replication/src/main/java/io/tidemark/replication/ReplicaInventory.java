@@ -90,7 +90,7 @@ public final class ReplicaInventory {
                 throttled,
                 followers,
                 partition.map(Partition::tier).filter(ReplicaTier::isTiered).map(tier -> describe(tier, log)),
-                partition.map(known -> known.consumerReads().servedBytes()).orElse(0L));
+                partition.map(known -> known.servedBytes()).orElse(0L));
     }
 
     private static BrokerReplicas.Tier describe(ReplicaTier tier, Log log) {

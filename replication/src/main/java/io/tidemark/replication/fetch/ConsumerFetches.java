@@ -194,8 +194,7 @@ final class ConsumerFetches {
     private void count(ConsumerFetch.Result[] results) {
         for (ConsumerFetch.Result result : results) {
             if (result.sizeBytes() > 0) {
-                replicas.partition(result.partition())
-                        .ifPresent(partition -> partition.consumerReads().onServed(result.sizeBytes()));
+                replicas.partition(result.partition()).ifPresent(partition -> partition.onServed(result.sizeBytes()));
             }
         }
     }

@@ -14,7 +14,6 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.internal.ReadPermit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -46,7 +45,6 @@ public final class ConsumerReads {
     private final MirrorReach reach;
     private final Function<Supplier<OffsetLookup>, OffsetLookup> locked;
     private final SafetyRules rules;
-    private final LongAdder servedBytes = new LongAdder();
     private volatile Runnable onDamage = () -> {};
 
     /**
@@ -90,16 +88,6 @@ public final class ConsumerReads {
     /** @param listener runs with no lock held when a client waits for this leader to hand over its damaged log. Not part of the API */
     public void listenToDamage(Runnable listener) {
         onDamage = listener;
-    }
-
-    /** Counts the batches of a response. A read alone does not count: a fetch that waits repeats it. Not part of the API. */
-    public void onServed(long bytes) {
-        servedBytes.add(bytes);
-    }
-
-    /** The sum of {@link #onServed}. Not part of the API. */
-    public long servedBytes() {
-        return servedBytes.sum();
     }
 
     /**

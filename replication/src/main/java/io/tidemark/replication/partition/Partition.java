@@ -32,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -63,6 +64,7 @@ public final class Partition {
     private final LeaderAppends appends;
     private final LeaderDeletions deletions;
     private final ConsumerReads consumerReads;
+    private final LongAdder servedBytes = new LongAdder();
     private final ReadPermit readPermit;
     private final ReplicaCompaction compaction;
     private final LongSupplier localBrokerEpoch;
@@ -121,6 +123,16 @@ public final class Partition {
     /** Reads batches and offsets for consumers. */
     public ConsumerReads consumerReads() {
         return consumerReads;
+    }
+
+    /** Of batches in responses to consumers. A read alone does not count: a fetch that waits repeats it. Not part of the API. */
+    public long servedBytes() {
+        return servedBytes.sum();
+    }
+
+    /** Adds to {@link #servedBytes}. Not part of the API. */
+    public void onServed(long bytes) {
+        servedBytes.add(bytes);
     }
 
     /** Where the whole log starts, and what of it is tiered. Not part of the API. */

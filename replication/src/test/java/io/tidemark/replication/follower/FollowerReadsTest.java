@@ -170,15 +170,12 @@ final class FollowerReadsTest {
         fetch(2, 1, entry(0, "r2"));
         write(1);
         fetch(2, 2 * BATCH_BYTES, entry(0, "r2"));
-        assertThat(cluster.broker(2).partition(P0).consumerReads().servedBytes())
-                .isEqualTo(BATCH_BYTES);
+        assertThat(cluster.broker(2).partition(P0).servedBytes()).isEqualTo(BATCH_BYTES);
 
         write(1);
 
-        assertThat(cluster.broker(2).partition(P0).consumerReads().servedBytes())
-                .isEqualTo(3L * BATCH_BYTES);
-        assertThat(cluster.broker(1).partition(P0).consumerReads().servedBytes())
-                .isZero();
+        assertThat(cluster.broker(2).partition(P0).servedBytes()).isEqualTo(3L * BATCH_BYTES);
+        assertThat(cluster.broker(1).partition(P0).servedBytes()).isZero();
     }
 
     /** KAFKA-9731. */
