@@ -72,8 +72,11 @@ final class OneBrokerIT {
         Path markers = cluster.directory().resolve("tier/clusters");
         List<Endpoint> brokers = Clients.endpoints(cluster.bootstrap());
 
-        await().untilAsserted(
-                        () -> assertThat(markers.toFile().list()).hasSize(1).doesNotContain("next"));
+        // The cluster's heartbeat appears beside its marker once it has run for a while.
+        await().untilAsserted(() -> assertThat(markers.toFile().list())
+                .filteredOn(name -> !name.endsWith(".alive"))
+                .hasSize(1)
+                .doesNotContain("next"));
 
         try (Admin admin = Tidemark.admin(new Admin.Settings(brokers, Duration.ofSeconds(30)))) {
             assertThat(admin.describeHealth(brokers.get(0)).join()).isEmpty();
