@@ -17,8 +17,14 @@ public final class StorageFormat {
     /** Topics may be mirrors, or read-only: an older broker would take writes. */
     public static final int MIRRORS = LARGE_TOPICS;
 
+    /** Groups may be queues: an older coordinator cannot load their records. */
+    public static final int QUEUES = 4;
+
+    /** A group may have members of both protocols: an older coordinator would drop what is stored of the classic ones. */
+    public static final int MIXED_GROUPS = QUEUES;
+
     /** The highest that this build supports; new clusters begin with it. */
-    public static final int LATEST = LARGE_TOPICS;
+    public static final int LATEST = QUEUES;
 
     private StorageFormat() {}
 
