@@ -20,7 +20,7 @@ public sealed interface GroupEvent {
     }
 
     /** A request about one group. */
-    sealed interface GroupRequest extends Request {
+    sealed interface GroupRequest extends Request permits Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, CommitOffsets, CommitInTransaction, FetchOffsets, DeleteOffsets, Describe, Validation, ShareRequest {
         String group();
     }
 

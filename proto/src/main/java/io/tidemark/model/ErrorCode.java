@@ -75,7 +75,8 @@ public enum ErrorCode {
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(Outcome.FAILED),
     UNSTABLE_OFFSET_COMMIT(Outcome.FAILED_RETRY),
     FORMAT_TOO_OLD(Outcome.FAILED),
-    SOURCE_FAILED(Outcome.FAILED);
+    SOURCE_FAILED(Outcome.FAILED),
+    INVALID_RECORD_STATE(Outcome.FAILED);
 
     /** What an error says about the write that it answers. */
     public enum Outcome {

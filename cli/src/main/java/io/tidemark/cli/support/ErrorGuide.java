@@ -310,7 +310,11 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.SOURCE_FAILED,
                     "a broker cannot use the source of a link",
-                    "Check NAME.properties in mirror.sources.dir on that broker, its network to the source, and the rights of the link's user."));
+                    "Check NAME.properties in mirror.sources.dir on that broker, its network to the source, and the rights of the link's user."),
+            entry(
+                    ErrorCode.INVALID_RECORD_STATE,
+                    "a member of a queue acknowledged a record that it no longer holds",
+                    "The record is delivered again. If this is frequent, raise the group's share.record.lock.duration.ms."));
 
     private ErrorGuide() {}
 

@@ -57,7 +57,7 @@ public final class AdminErrors {
             case OFFSET_METADATA_TOO_LARGE, INVALID_TXN_STATE, INVALID_PRODUCER_ID_MAPPING -> unexpected;
             case INVALID_TRANSACTION_TIMEOUT, CONCURRENT_TRANSACTIONS, PRODUCER_FENCED -> unexpected;
             case TRANSACTIONAL_ID_NOT_FOUND, TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> unexpected;
-            case UNSTABLE_OFFSET_COMMIT, SOURCE_FAILED -> unexpected;
+            case UNSTABLE_OFFSET_COMMIT, SOURCE_FAILED, INVALID_RECORD_STATE -> unexpected;
         };
     }
 }

@@ -1,0 +1,20 @@
+package io.tidemark.groups.share;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a queue whose absence would lose records. The coordinator stores them with the group, since a broker can run without the
+ * groups' settings, as after a restore of ZooKeeper.
+ *
+ * @param start a value of {@code share.auto.offset.reset}
+ * @param deadLetters null if records that are given up just finish
+ */
+public record SharePolicy(String start, @Nullable DeadLetters deadLetters) {
+    /**
+     * A dead-letter topic.
+     *
+     * @param principal who named the topic, and whose rights a copy needs; empty if no ACLs applied
+     * @param copiesRecord false if a dead letter has only the headers that describe the failure
+     */
+    public record DeadLetters(String topic, String principal, boolean copiesRecord) {}
+}
