@@ -62,6 +62,10 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
 
     abstract void onTimer(Timer timer);
 
+    GroupType type() {
+        return this instanceof ClassicGroup ? GroupType.CLASSIC : GroupType.CONSUMER;
+    }
+
     final boolean isEmpty() {
         return state() == GroupState.EMPTY;
     }

@@ -32,5 +32,7 @@ public enum GroupError {
     GROUP_AUTHORIZATION_FAILED,
     TOPIC_AUTHORIZATION_FAILED,
     INVALID_REGULAR_EXPRESSION,
-    INVALID_TXN_STATE
+    INVALID_TXN_STATE,
+    /** The storage format is too old. */
+    UNSUPPORTED_VERSION
 }

@@ -183,7 +183,7 @@ public final class GroupShard {
             }
         } else if (event instanceof ListGroups request) {
             List<Listing> listings = groups.values().stream()
-                    .map(g -> new Listing(g.stored.id, g instanceof ClassicGroup, g.protocolType(), g.state()))
+                    .map(g -> new Listing(g.stored.id, g.type(), g.protocolType(), g.state()))
                     .toList();
             shard.reply(new Reply(request.token(), new Listed(listings), List.of(), true));
         } else if (event instanceof DeleteGroups request) {

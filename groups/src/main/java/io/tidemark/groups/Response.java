@@ -93,7 +93,11 @@ public sealed interface Response permits Response.Failed, Response.Done, Respons
             implements Response {}
 
     /** A group in a list. */
-    record Listing(String group, boolean isClassic, String protocolType, GroupState state) {}
+    record Listing(String group, GroupType type, String protocolType, GroupState state) {
+        public boolean isClassic() {
+            return type == GroupType.CLASSIC;
+        }
+    }
 
     /** All groups of the shard, by name. */
     record Listed(List<Listing> groups) implements Response {}

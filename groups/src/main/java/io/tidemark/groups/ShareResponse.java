@@ -33,6 +33,13 @@ public sealed interface ShareResponse extends Response {
     /** The response to {@link GroupEvent.Describe} for a queue. */
     record ShareDescription(GroupState state, int epoch, SortedMap<String, Member> members) implements ShareResponse {}
 
+    /**
+     * A state with dead or delayed runs, which needs a leader even if no member fetches.
+     *
+     * @param leaderEpoch of its claim; -1 if it has none
+     */
+    record Unattended(String group, PartitionId partition, int leaderEpoch) {}
+
     /** A member in a description. */
     record Member(
             Client client,

@@ -14,7 +14,7 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
-        return named("ValueMapper");
+        return named("ValueMapper", "ShareMapper");
     }
 
     @Test

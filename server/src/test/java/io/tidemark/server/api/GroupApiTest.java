@@ -24,6 +24,7 @@ import io.tidemark.groups.GroupEvent.Identity;
 import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.GroupState;
+import io.tidemark.groups.GroupType;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.Response;
 import io.tidemark.model.Access;
@@ -205,8 +206,8 @@ final class GroupApiTest {
 
     @Test
     void shouldListAllGroupsOnlyWithDescribeOnTheCluster() {
-        Response.Listing own = new Response.Listing("g", true, "", GroupState.EMPTY);
-        next = new Response.Listed(List.of(own, new Response.Listing("h", true, "", GroupState.EMPTY)));
+        Response.Listing own = new Response.Listing("g", GroupType.CLASSIC, "", GroupState.EMPTY);
+        next = new Response.Listed(List.of(own, new Response.Listing("h", GroupType.CLASSIC, "", GroupState.EMPTY)));
 
         api.list(caller, responses::add);
         allow(Access.toGroup(READ, "g"));

@@ -34,6 +34,7 @@ public final class ErrorCodes {
     public static ErrorCode ofGroup(GroupError error) {
         return switch (error) {
             case GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED -> ErrorCode.AUTHORIZATION_FAILED;
+            case UNSUPPORTED_VERSION -> ErrorCode.FORMAT_TOO_OLD;
             case UNKNOWN_TOPIC_ID -> ErrorCode.INCONSISTENT_TOPIC_ID;
             case INVALID_COMMIT_OFFSET_SIZE -> ErrorCode.MESSAGE_TOO_LARGE;
             case ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> ErrorCode.STALE_MEMBER_EPOCH;

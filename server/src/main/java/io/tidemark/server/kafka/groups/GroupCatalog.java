@@ -13,6 +13,7 @@ import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.data.Leaders;
 import io.tidemark.server.kafka.txn.TxnCatalog;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -66,7 +67,7 @@ final class GroupCatalog {
                             each.group(),
                             each.protocolType(),
                             Codes.state(each.state()),
-                            each.isClassic() ? "classic" : "consumer"))
+                            each.type().name().toLowerCase(Locale.ROOT)))
                     .filter(each -> states.test(each.groupState()) && types.test(each.groupType()))
                     .toList();
             KafkaError error = Codes.error(ListGroupsMessages.API, exchange, response);
