@@ -1,5 +1,6 @@
 package io.tidemark.groups;
 
+import io.tidemark.model.StorageFormat;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -14,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isGone whether a topic that is not among them was deleted; after a restore of ZooKeeper it may be only missing, and return.
  *     Thread-safe
+ * @param format the cluster's {@link StorageFormat}, as far as this broker knows; it only rises
  */
-public record Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone, Links links) {
+public record Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone, Links links, int format) {
+    /** Of a cluster that has the latest format. */
+    public Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone, Links links) {
+        this(byName, isGone, links, StorageFormat.LATEST);
+    }
+
     /** Of a cluster without links. */
     public Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone) {
         this(byName, isGone, Links.NONE);
@@ -50,6 +57,10 @@ public record Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone,
                     ? offset
                     : new Offset(end, -1, offset.metadata(), offset.commitTimeMs(), offset.topicId(), offset.link());
         }
+    }
+
+    public Topics withFormat(int next) {
+        return next == format ? this : new Topics(byName, isGone, links, next);
     }
 
     /** Null unless the topic has this link. */

@@ -43,6 +43,7 @@ final class GroupTopics {
             topics = new Topics(
                     topics.byName(), isGone, new Links(scopes, topics.links().version() + 1));
         }
+        topics = topics.withFormat(view.format());
         return topics;
     }
 

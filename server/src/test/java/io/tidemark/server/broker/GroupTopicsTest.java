@@ -1,5 +1,7 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.StorageFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -35,6 +37,15 @@ final class GroupTopicsTest {
     void shouldReuseTheResultWhenOnlyALeaderChanges() {
         Topics before = push(true, List.of(topic(FIRST, 0, 1)), List.of());
         assertThat(push(false, List.of(topic(FIRST, 0, 2)), List.of())).isSameAs(before);
+    }
+
+    @Test
+    void shouldFollowTheStorageFormat() {
+        assertThat(push(true, List.of(topic(FIRST, 0, 1)), List.of()).format()).isEqualTo(StorageFormat.FIRST);
+
+        metadata.apply(new ClusterUpdate(false, new TreeMap<>(), 1, List.of(), List.of(), BrokerPolicy.NONE, 3), 1);
+
+        assertThat(topics.after(metadata.view()).format()).isEqualTo(3);
     }
 
     @Test
@@ -104,7 +115,8 @@ final class GroupTopicsTest {
     }
 
     private Topics only(TopicId id, int partitions) {
-        return new Topics(new TreeMap<>(Map.of("t", new Topics.Topic(id, partitions))), isGone);
+        return new Topics(new TreeMap<>(Map.of("t", new Topics.Topic(id, partitions))), isGone)
+                .withFormat(StorageFormat.FIRST);
     }
 
     private static TopicState topic(TopicId id, int index, int leader) {
