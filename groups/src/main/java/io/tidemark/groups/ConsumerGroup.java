@@ -300,7 +300,7 @@ final class ConsumerGroup extends Group {
     }
 
     /** The hash is stored, so changing this function would rebalance every group once. */
-    private static long hash(SortedMap<TopicId, Integer> counts) {
+    static long hash(SortedMap<TopicId, Integer> counts) {
         long hash = 0;
         for (Map.Entry<TopicId, Integer> topic : counts.entrySet()) {
             for (long part : new long[] {topic.getKey().high(), topic.getKey().low(), topic.getValue()}) {

@@ -54,6 +54,8 @@ public final class Footprint {
                     .mapToLong(Footprint::ownNames)
                     .sum();
             return MEMBER + 4 * member.size() + TOPIC_NAME * names;
+        } else if (value instanceof ShareRecords.ShareMember member) {
+            return MEMBER + 2 * member.size() + TOPIC_NAME * member.topics().size();
         } else if (value instanceof TopicList list) {
             return 2 * list.size() + TOPIC_NAME * list.names().size();
         }

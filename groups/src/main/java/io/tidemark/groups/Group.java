@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A group under one of the two protocols. */
-abstract sealed class Group permits ClassicGroup, ConsumerGroup {
+/** A group under one of the two consumer protocols, or a queue. */
+abstract sealed class Group permits ClassicGroup, ConsumerGroup, ShareGroup {
     static final String CONSUMER_PROTOCOL_TYPE = "consumer";
 
     final StoredGroup stored;
@@ -23,6 +23,16 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
     Group(StoredGroup stored, ShardContext shard) {
         this.stored = stored;
         this.shard = shard;
+    }
+
+    /** The group of the type that is stored. */
+    static Group of(StoredGroup stored, ShardContext shard) {
+        if (stored.head() instanceof GroupRecord.ShareHead || stored.hasShares()) {
+            return new ShareGroup(stored, shard);
+        }
+        return stored.head() instanceof GroupRecord.ConsumerHead
+                ? new ConsumerGroup(stored, shard)
+                : new ClassicGroup(stored, shard);
     }
 
     /** Gives every stored member a full session after a load. */

@@ -10,6 +10,7 @@ import io.tidemark.runtime.Cancellable;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The groups that one broker coordinates. It authorizes nothing. Thread-safe, and never blocks; each callback runs exactly once, on any
@@ -58,10 +59,21 @@ public interface GroupCoordinator {
      * A group's state, its number of members, and its offsets for topics that exist.
      *
      * @param pending for each partition, the oldest offset whose transaction has not ended
+     * @param queue the states in the topics that exist; null unless the group is a queue
      */
     record Summary(
             GroupState state,
             int members,
             SortedMap<TopicPartition, Offset> offsets,
-            SortedMap<TopicPartition, Offset> pending) {}
+            SortedMap<TopicPartition, Offset> pending,
+            @Nullable SortedMap<TopicPartition, ShareTotals> queue) {
+        /** Of a group that is no queue. */
+        public Summary(
+                GroupState state,
+                int members,
+                SortedMap<TopicPartition, Offset> offsets,
+                SortedMap<TopicPartition, Offset> pending) {
+            this(state, members, offsets, pending, null);
+        }
+    }
 }

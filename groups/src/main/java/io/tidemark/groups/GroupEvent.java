@@ -181,7 +181,7 @@ public sealed interface GroupEvent {
     /** OffsetDelete: gets {@link Response.PartitionResults}. */
     record DeleteOffsets(long token, String group, SortedSet<TopicPartition> partitions) implements GroupRequest {}
 
-    /** Gets {@link Response.ClassicDescription} or {@link Response.ConsumerDescription}. */
+    /** Gets {@link Response.ClassicDescription}, {@link Response.ConsumerDescription} or {@link ShareResponse.ShareDescription}. */
     record Describe(long token, String group) implements GroupRequest {}
 
     /** Gets {@link Response.Listed}. */
@@ -190,11 +190,13 @@ public sealed interface GroupEvent {
     /** Gets {@link Response.Deleted}. */
     record DeleteGroups(long token, SortedSet<String> groups) implements Request {}
 
-    /** Gets the response that a {@link CommitOffsets}, {@link DeleteOffsets} or the deletion of the group would get, and writes nothing. */
+    /** Gets the response that a {@link CommitOffsets}, {@link DeleteOffsets}, their counterparts for a queue, or the deletion of the group would get, and writes nothing. */
     record Validation(String group, Request change) implements GroupRequest {
         public Validation {
             if (!(change instanceof CommitOffsets
                     || change instanceof DeleteOffsets
+                    || change instanceof ShareRequest.Seek
+                    || change instanceof ShareRequest.DeleteStates
                     || change instanceof DeleteGroups)) {
                 throw new IllegalArgumentException(
                         "cannot validate " + change.getClass().getSimpleName());

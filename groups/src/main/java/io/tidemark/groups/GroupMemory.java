@@ -55,6 +55,16 @@ final class GroupMemory {
         check(MemoryLevel.RESERVE, 0, "a new group");
     }
 
+    /** Saves are never refused, so the queues that exist need more room to grow than other groups. */
+    void checkNewQueue() {
+        check(MemoryLevel.HIGH, 0, "a new queue");
+    }
+
+    /** Whether the leaders of queues must keep their states small. */
+    boolean isLow() {
+        return MemoryLevel.HIGH.isReached(maxBytes - bytes - bytesElsewhere, maxBytes);
+    }
+
     /** Before a group gets more members or offsets. */
     void checkAddition(StoredGroup group) {
         if (holds(group, LARGE_SERIES_DIVISOR)) {

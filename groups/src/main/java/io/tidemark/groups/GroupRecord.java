@@ -1,5 +1,6 @@
 package io.tidemark.groups;
 
+import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         return 128 + sizeOf(key.group()) + sizeOf(key.name()) + (value == null ? 0 : value.size());
     }
 
-    private static long sizeOf(@Nullable String text) {
+    static long sizeOf(@Nullable String text) {
         return text == null ? 0 : 8L + text.getBytes(StandardCharsets.UTF_8).length;
     }
 
@@ -41,8 +42,8 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
     /**
      * Names a group's head, one of its lists of topics, members or offsets, or a producer's last transaction, which has the empty group id.
      *
-     * @param name the member id, the topic of an offset, or the link that the group has moved from; empty for a head
-     * @param partition of an offset, or the number of a list of topics; otherwise 0
+     * @param name the member id, the topic of an offset, the topic id of a queue's state, or the link that the group has moved from; empty for a head
+     * @param partition of an offset or a state, or the number of a list of topics; otherwise 0
      * @param producerId of a pending offset or an ended transaction; otherwise 0
      */
     public record RecordKey(String group, Kind kind, String name, int partition, long producerId)
@@ -62,7 +63,10 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
             OFFSET,
             PENDING_OFFSET,
             ENDED_TRANSACTION,
-            MOVED
+            MOVED,
+            /** Before the states, so that the deletion of a group takes it after them. */
+            SHARE_BASE,
+            SHARE_STATE
         }
 
         public RecordKey(String group, Kind kind, String name, int partition) {
@@ -95,6 +99,19 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
 
         public static RecordKey moved(String group, String link) {
             return new RecordKey(group, Kind.MOVED, link, 0);
+        }
+
+        public static RecordKey shareState(String group, PartitionId partition) {
+            return new RecordKey(group, Kind.SHARE_STATE, partition.topic().toString(), partition.partition());
+        }
+
+        public static RecordKey shareBase(String group, PartitionId partition) {
+            return new RecordKey(group, Kind.SHARE_BASE, partition.topic().toString(), partition.partition());
+        }
+
+        /** Of a queue's state or base. */
+        public PartitionId partitionId() {
+            return new PartitionId(TopicId.parse(name), partition);
         }
 
         /** Of an offset, pending or not. */
@@ -142,6 +159,24 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         @Override
         public long size() {
             return 48 + sizeOf(assignor);
+        }
+    }
+
+    /** What only a queue stores. */
+    public sealed interface ShareValue extends Value
+            permits ShareHead, ShareRecords.ShareMember, ShareRecords.Progress, ShareRecords.Base {}
+
+    /**
+     * The head of a queue.
+     *
+     * @param chosen what its settings last said; the start is empty if they chose none
+     * @param isNativeFirst whether its first member was Tidemark's client, which makes {@code earliest} the default start
+     */
+    public record ShareHead(int epoch, long topicsHash, SharePolicy chosen, boolean isNativeFirst, long emptySinceMs)
+            implements Head, ShareValue {
+        @Override
+        public long size() {
+            return 48 + sizeOf(chosen.start()) + ShareRecords.sizeOf(chosen.deadLetters());
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.function.Function;
  * @param minSessionTimeoutMs with the maximum, what a classic member may ask for
  * @param initialDelayMs how long the first rebalance of an empty classic group waits for another member
  * @param consumerTiming by group id, for members of KIP-848; thread-safe. A change applies from a member's next heartbeat
+ * @param queues by group id; thread-safe
  * @param retentionCheckMs how often each group is checked for expired offsets
  * @param maxMembers in one classic group
  * @param maxConsumerMembers in one KIP-848 group
@@ -20,6 +21,7 @@ public record GroupSettings(
         int maxSessionTimeoutMs,
         int initialDelayMs,
         Function<String, ConsumerTiming> consumerTiming,
+        Function<String, QueueSettings> queues,
         long retentionMs,
         long retentionCheckMs,
         int maxMembers,
@@ -39,6 +41,7 @@ public record GroupSettings(
             1_800_000,
             3_000,
             group -> new ConsumerTiming(45_000, 5_000),
+            group -> QueueSettings.DEFAULTS,
             7 * 86_400_000L,
             600_000,
             Integer.MAX_VALUE,
@@ -64,6 +67,7 @@ public record GroupSettings(
                 maxSessionTimeoutMs,
                 initialDelayMs,
                 consumerTiming,
+                queues,
                 retentionMs,
                 retentionCheckMs,
                 maxMembers,

@@ -17,8 +17,6 @@ import io.tidemark.groups.GroupEvent.Leave;
 import io.tidemark.groups.GroupEvent.ListGroups;
 import io.tidemark.groups.GroupEvent.Sync;
 import io.tidemark.groups.GroupEvent.TopicsChanged;
-import io.tidemark.groups.GroupRecord.ClassicHead;
-import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
@@ -40,6 +38,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -55,6 +54,8 @@ public final class GroupShard {
     private final CopiedOffsets copies;
     private final HeldJoins heldJoins;
     private final SortedMap<String, Group> groups = new TreeMap<>();
+    /** Those of the groups that are queues. */
+    private final SortedMap<String, ShareGroup> queues = new TreeMap<>();
 
     /** The keys whose values cannot be decoded, by group. */
     private final SortedMap<String, List<RecordKey>> unreadable = new TreeMap<>();
@@ -115,8 +116,7 @@ public final class GroupShard {
             loaded.shard.transactions.apply(record);
         });
         for (StoredGroup each : stored.values()) {
-            boolean isConsumer = each.head() instanceof ConsumerHead;
-            Group group = isConsumer ? new ConsumerGroup(each, loaded.shard) : new ClassicGroup(each, loaded.shard);
+            Group group = Group.of(each, loaded.shard);
             group.resume();
             loaded.register(group);
             loaded.shard.setIdle(each, "", each.isBare());
@@ -127,11 +127,7 @@ public final class GroupShard {
 
     /** Keys come in order, so a member follows its group's head and lists. */
     private void restore(StoredGroup group, RecordKey key, Value value) {
-        boolean lacksHead = key.kind() == RecordKey.Kind.MEMBER
-                && !(value instanceof ConsumerMember
-                        ? group.head() instanceof ConsumerHead
-                        : group.head() instanceof ClassicHead);
-        if (!lacksHead && TopicSharing.hasListsOf(value, group)) {
+        if (group.hasHeadFor(value) && TopicSharing.hasListsOf(value, group)) {
             group.apply(new GroupRecord(key, TopicSharing.linked(value, group)));
             shard.memory.charge(group, Footprint.of(key, value));
         } else if (shard.rules.keeps(SafetyRule.LOAD_DELETES_ORPHANS)) {
@@ -256,6 +252,11 @@ public final class GroupShard {
         return copied;
     }
 
+    /** As in the last {@link Decision}. */
+    public OptionalLong nextDeadlineMs() {
+        return shard.timers.next();
+    }
+
     /** The {@link Footprint} of all groups. */
     public long heapBytes() {
         return shard.memory.bytes();
@@ -290,8 +291,17 @@ public final class GroupShard {
                         group.state(),
                         group.memberCount(),
                         offsets.current(group, null),
-                        PendingOffsets.oldestOf(group.stored))));
+                        PendingOffsets.oldestOf(group.stored),
+                        group instanceof ShareGroup queue ? queue.states.current(ShareTotals::of) : null)));
         return all;
+    }
+
+    /** The states of queues that have dead or delayed runs. */
+    public List<ShareResponse.Unattended> unattended() {
+        return queues.values().stream()
+                .filter(queue -> !unreadable.containsKey(queue.stored.id))
+                .flatMap(queue -> queue.states.unattended().stream())
+                .toList();
     }
 
     /** The offsets that wait for their transactions. */
@@ -316,8 +326,12 @@ public final class GroupShard {
     }
 
     private void handle(GroupRequest request) {
+        if (queues.containsKey(request.group())) {
+            ShareGroup.checkProtocol(request);
+        }
         // Tools describe a group, and list all its offsets, before they delete it. Consumers name their partitions.
         boolean leadsToDeletion = request instanceof GroupEvent.Describe
+                || request instanceof ShareRequest.ReadStates
                 || (request instanceof FetchOffsets fetch && fetch.partitions() == null)
                 || (request instanceof GroupEvent.Validation validation && validation.change() instanceof DeleteGroups);
         if (!leadsToDeletion) {
@@ -362,10 +376,25 @@ public final class GroupShard {
         } else if (request instanceof DeleteOffsets delete) {
             Group group = existing(id);
             return update(group, () -> offsets.delete(group, delete));
+        } else if (request instanceof ShareRequest share) {
+            return respondAsQueue(share);
         }
         return request instanceof GroupEvent.Validation validation
                 ? validate(validation)
                 : existing(id).describe();
+    }
+
+    private Response respondAsQueue(ShareRequest request) {
+        Group group = findOrEmpty(request.group());
+        if (!(group instanceof ShareGroup) && ShareGroup.isCreatedBy(request)) {
+            checkNamed(request.group());
+            ShareGroup.checkUnused(group.stored);
+            group = ShareGroup.create(findOrCreate(request.group()));
+        }
+        if (!(group instanceof ShareGroup queue)) {
+            return ShareGroup.respondWithout(group.stored, request);
+        }
+        return shard.validateOnly ? queue.respond(request) : update(queue, () -> queue.respond(request));
     }
 
     private static Response unlessRefused(Supplier<Response> request) {
@@ -494,6 +523,7 @@ public final class GroupShard {
         String id = group.stored.id;
         Group next = group.stored.exists() ? group : null;
         Group old = next == null ? groups.remove(id) : groups.put(id, next);
+        queues.compute(id, (same, known) -> next instanceof ShareGroup queue ? queue : null);
         if (old != null && !old.equals(next)) {
             old.discard();
         }

@@ -152,6 +152,9 @@ final class Offsets {
 
     /** Deletes expired offsets, and then the group if nothing is left of it. Returns false if the batch filled up first. */
     boolean expire(Group group) {
+        if (group instanceof ShareGroup queue && !queue.expire()) {
+            return false;
+        }
         SortedSet<String> subscribed = group.subscribedTopics();
         // Subscriptions are incomplete while classic members rejoin (KAFKA-13636).
         if (subscribed == null
@@ -178,6 +181,7 @@ final class Offsets {
         });
         if (head != null
                 && group.isEmpty()
+                && !group.stored.hasShares()
                 && group.stored.pending().isEmpty()
                 && tombstones.size() == group.stored.offsets().size()) {
             tombstones.add(group.headRecord(null));

@@ -34,6 +34,8 @@ final class StoredGroup {
     private final NavigableMap<RecordKey, PendingOffset> pending = new TreeMap<>();
     /** How many offsets are copied. It spares each commit and join a scan. */
     private int copies;
+    /** Null in the other types of group, which are many more. */
+    private @Nullable StoredShares shares;
 
     StoredGroup(String id) {
         this.id = id;
@@ -46,7 +48,14 @@ final class StoredGroup {
         switch (key.kind()) {
             case HEAD -> head = (Head) value;
             case TOPIC_LIST -> topicLists.compute(key.partition(), (number, old) -> shared(number, (TopicList) value));
-            case MEMBER -> applyMember(key.name(), value);
+            case MEMBER -> {
+                if (value instanceof GroupRecord.ShareValue || hasShares()) {
+                    shares().apply(key, value);
+                } else {
+                    applyMember(key.name(), value);
+                }
+            }
+            case SHARE_BASE, SHARE_STATE -> shares().apply(key, value);
             case OFFSET -> applyOffset(key.topicPartition(), (Offset) value);
             case PENDING_OFFSET -> pending.compute(key, (same, old) -> (PendingOffset) value);
             case ENDED_TRANSACTION, MOVED -> throw notOfAGroup();
@@ -88,10 +97,8 @@ final class StoredGroup {
                 Optional.ofNullable(topicLists.get(key.partition()))
                         .map(TopicList::new)
                         .orElse(null);
-            case MEMBER ->
-                classicMembers.containsKey(key.name())
-                        ? classicMembers.get(key.name())
-                        : consumerMembers.get(key.name());
+            case MEMBER -> hasShares() ? shares().get(key) : member(key.name());
+            case SHARE_BASE, SHARE_STATE -> shares().get(key);
             case OFFSET -> offsets.get(key.topicPartition());
             case PENDING_OFFSET -> pending.get(key);
             case ENDED_TRANSACTION, MOVED -> throw notOfAGroup();
@@ -99,17 +106,48 @@ final class StoredGroup {
         return Footprint.of(key, record.value()) - Footprint.of(key, old);
     }
 
+    private @Nullable Value member(String memberId) {
+        return classicMembers.containsKey(memberId) ? classicMembers.get(memberId) : consumerMembers.get(memberId);
+    }
+
+    StoredShares shares() {
+        if (shares == null) {
+            shares = new StoredShares();
+        }
+        return shares;
+    }
+
+    /** Whether it has a queue's members or states. */
+    boolean hasShares() {
+        return shares != null && !shares.isEmpty();
+    }
+
     private static IllegalArgumentException notOfAGroup() {
         return new IllegalArgumentException("the record is no part of a group");
     }
 
-    boolean exists() {
-        return head != null || !topicLists.isEmpty() || !offsets.isEmpty() || !pending.isEmpty();
+    /** Whether a loaded value belongs to a group with this head. Like offsets, a queue's states outlast a head that cannot be decoded. */
+    boolean hasHeadFor(Value value) {
+        if (value instanceof ClassicMember) {
+            return head instanceof GroupRecord.ClassicHead;
+        } else if (value instanceof ConsumerMember) {
+            return head instanceof GroupRecord.ConsumerHead;
+        } else if (value instanceof ShareRecords.ShareMember) {
+            return head instanceof GroupRecord.ShareHead;
+        }
+        return !(value instanceof GroupRecord.ShareValue)
+                || head instanceof GroupRecord.ShareHead
+                || (head == null && offsets.size() == copies);
     }
 
-    /** Whether it exists without members and offsets. */
+    boolean exists() {
+        return head != null || !topicLists.isEmpty() || !offsets.isEmpty() || !pending.isEmpty() || hasShares();
+    }
+
+    /** Whether it exists without members, offsets and a queue's states. */
     boolean isBare() {
         return exists()
+                && !hasShares()
                 && offsets.isEmpty()
                 && pending.isEmpty()
                 && classicMembers.isEmpty()
@@ -194,6 +232,9 @@ final class StoredGroup {
         classicMembers.forEach((memberId, member) -> values.put(RecordKey.member(id, memberId), member));
         consumerMembers.forEach((memberId, member) -> values.put(RecordKey.member(id, memberId), member));
         offsets.forEach((partition, offset) -> values.put(RecordKey.offset(id, partition), offset));
+        if (shares != null) {
+            shares.addTo(values, id);
+        }
         return values;
     }
 }

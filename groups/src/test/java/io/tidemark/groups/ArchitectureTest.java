@@ -14,7 +14,7 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
-        return named("ValueMapper", "ShareMapper");
+        return named("ValueMapper", "ShareMapper", "ShareValueMapper");
     }
 
     @Test

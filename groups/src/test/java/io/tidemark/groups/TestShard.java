@@ -81,6 +81,7 @@ final class TestShard {
                 60_000,
                 DELAY,
                 timing,
+                group -> QueueSettings.DEFAULTS,
                 RETENTION,
                 5_000,
                 maxMembers,

@@ -96,6 +96,7 @@ record Settings(int brokers, Map<String, String> own, Map<String, String> kafkaL
                 "log.dir.min.free.bytes", "0",
                 // A test that rests at a breakpoint must not look like a stalled broker.
                 "broker.unresponsive.timeout.ms", "0"));
+        defaults.put("group.share.heartbeat.interval.ms", "500");
         defaults.put("transaction.state.log.replication.factor", replicas);
         defaults.put("transaction.state.log.num.partitions", "3");
         return defaults;

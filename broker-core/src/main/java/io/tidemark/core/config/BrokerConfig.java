@@ -75,6 +75,7 @@ public final class BrokerConfig {
         refuseSmaller(errors, BrokerKeys.QUEUED_MAX_REQUEST_BYTES, TopicKeys.MAX_MESSAGE_BYTES.broker());
         refuseSmaller(errors, GroupKeys.MAX_SESSION, GroupKeys.MIN_SESSION);
         refuseSmaller(errors, GroupKeys.CONSUMER_SESSION, GroupKeys.CONSUMER_HEARTBEAT);
+        refuseSmaller(errors, ShareKeys.SESSION, ShareKeys.HEARTBEAT);
         Addresses.check(config, errors);
         checkFaults(errors);
         if (!unresponsiveTimeout().isZero() && unresponsiveTimeout().toMillis() < 600) {

@@ -344,6 +344,7 @@ final class BrokerKeys {
                     FILE_FAULTS,
                     HOLD_UNFORCED_WRITES))
             .with(TopicKeys.brokerKeys())
+            .with(ShareKeys.ALL)
             .with(RemoteKeys.ALL)
             .with(SaslKeys.ALL);
 

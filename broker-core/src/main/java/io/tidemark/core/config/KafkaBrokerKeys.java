@@ -181,12 +181,7 @@ final class KafkaBrokerKeys {
                 metadata.log.dir metadata.log.max.record.bytes.between.snapshots metadata.log.max.snapshot.interval.ms
                 metadata.log.segment.bytes metadata.log.segment.min.bytes metadata.log.segment.ms metadata.max.idle.interval.ms
                 metadata.max.retention.bytes metadata.max.retention.ms""");
-        ignored("there are no share groups", """
-                group.share.enable group.share.delivery.count.limit group.share.max.groups group.share.max.size
-                group.share.heartbeat.interval.ms group.share.min.heartbeat.interval.ms group.share.max.heartbeat.interval.ms
-                group.share.session.timeout.ms group.share.min.session.timeout.ms group.share.max.session.timeout.ms
-                group.share.record.lock.duration.ms group.share.min.record.lock.duration.ms group.share.max.record.lock.duration.ms
-                group.share.partition.max.record.locks""");
+        ignored("queues are always enabled, and only memory limits their number", "group.share.enable group.share.max.groups");
         ignored(OWN_TIERS, """
                 remote.fetch.max.wait.ms remote.log.index.file.cache.total.size.bytes
                 remote.log.manager.copier.thread.pool.size remote.log.manager.expiration.thread.pool.size

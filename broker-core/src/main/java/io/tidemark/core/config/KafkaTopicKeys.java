@@ -36,8 +36,7 @@ final class KafkaTopicKeys {
             ignored(ConfigKey.longInteger("remote.copy.lag.ms", -1, Long.MAX_VALUE), "0", UPLOADED_BY_INTERVAL),
             ignored(ConfigKey.longInteger("remote.copy.lag.bytes", -1, Long.MAX_VALUE), "-1", UPLOADED_BY_INTERVAL),
             throttledReplicas("leader.replication.throttled.replicas"),
-            throttledReplicas("follower.replication.throttled.replicas"),
-            ignored(ConfigKey.bool("errors.deadletterqueue.group.enable"), "false", "there are no share groups"));
+            throttledReplicas("follower.replication.throttled.replicas"));
 
     private enum Compression {
         PRODUCER,

@@ -190,8 +190,12 @@ final class TopicKeys {
             .doc(
                     "Whether the autopilot moves the topic's replicas only to rebuild those of a lost broker; false by default.");
 
+    private static final ConfigKey<Boolean> DEAD_LETTERS = ConfigKey.bool("errors.deadletterqueue.group.enable")
+            .withDefault("false")
+            .doc("Whether queues may copy the records that they give up to this topic; false by default.");
+
     /** The documented keys that only a topic has. */
-    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY, PINNED);
+    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY, PINNED, DEAD_LETTERS);
 
     /**
      * One row of the table.

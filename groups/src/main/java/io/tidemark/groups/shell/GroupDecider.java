@@ -22,6 +22,8 @@ import io.tidemark.groups.Response.ClassicDescription;
 import io.tidemark.groups.Response.ConsumerDescription;
 import io.tidemark.groups.Response.Fetched;
 import io.tidemark.groups.Response.Listed;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.groups.Topics;
 import io.tidemark.groups.shell.ShardWriter.Await;
 import io.tidemark.groups.shell.ShardWriter.Entry;
@@ -33,10 +35,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Binds a {@link GroupShard} to the shell. */
 record GroupDecider(
-        GroupShard shard, int maxBatchBytes, Supplier<Topics> topics, GroupMetrics metrics, ExpiryLog expiries)
+        GroupShard shard, int maxBatchBytes, Supplier<Topics> topics, GroupMetrics metrics, ExpiryLog expiries, SavePacer saves)
         implements Decider<GroupEvent, Response> {
     @Override
     public GroupEvent firstEvent() {
@@ -55,6 +58,22 @@ record GroupDecider(
             long heapBytesElsewhere,
             ShardWriter<Response> writer,
             Consumer<GroupEvent> feedback) {
+        if (event instanceof ShareRequest.Save save) {
+            saves.add(save, now.monotonicMs(), writer);
+        } else {
+            apply(event, now, heapBytesElsewhere, writer);
+        }
+        if (!saves.isEmpty()) {
+            saves.release(
+                    now.monotonicMs(),
+                    writer,
+                    save -> apply(save, now, heapBytesElsewhere, writer),
+                    () -> feedback.accept(tick()));
+        }
+        return saves.deadlineMs(shard.nextDeadlineMs());
+    }
+
+    private Decision apply(GroupEvent event, Now now, long heapBytesElsewhere, ShardWriter<Response> writer) {
         long rebalances = shard.rebalances();
         Decision decision = shard.decide(event, now, heapBytesElsewhere);
         metrics.rebalanced(shard.rebalances() - rebalances);
@@ -63,8 +82,7 @@ record GroupDecider(
             logExpiries(decision.records(), now);
         }
         for (Reply reply : decision.replies()) {
-            // Without that proof a deposed coordinator could return offsets that its successor has overwritten.
-            Await await = event instanceof FetchOffsets ? Await.LEADERSHIP : awaited(reply);
+            Await await = needsLeadership(event, reply) ? Await.LEADERSHIP : awaited(reply);
             String group = reply.groups().isEmpty() ? "" : reply.groups().get(0);
             if (event instanceof GroupEvent.CommitInTransaction) {
                 writer.respondPatiently(reply.token(), reply.response(), entries(reply.response()), await, group);
@@ -72,7 +90,7 @@ record GroupDecider(
                 writer.respond(reply.token(), reply.response(), entries(reply.response()), await, group);
             }
         }
-        return decision.nextDeadlineMs();
+        return decision;
     }
 
     private void write(List<GroupRecord> records, Now now, ShardWriter<Response> writer) {
@@ -119,6 +137,13 @@ record GroupDecider(
         }
     }
 
+    /** Without that proof a deposed coordinator could return what its successor has overwritten, or fence a claim that its successor gave. */
+    private static boolean needsLeadership(GroupEvent event, Reply reply) {
+        return event instanceof FetchOffsets
+                || event instanceof ShareRequest.ReadStates
+                || reply.response() instanceof ShareResponse.Fenced;
+    }
+
     private static Await awaited(Reply reply) {
         if (reply.awaitsAllGroups() || reply.groups().size() > 1) {
             return Await.ALL;
@@ -130,6 +155,12 @@ record GroupDecider(
     private static int entries(Response response) {
         if (response instanceof Fetched fetched) {
             return fetched.offsets().size();
+        } else if (response instanceof ShareResponse.Claimed claimed) {
+            return claimed.state().runs().size();
+        } else if (response instanceof ShareResponse.States read) {
+            return read.states().values().stream().mapToInt(state -> 2 + state.runs().size()).sum();
+        } else if (response instanceof ShareResponse.ShareDescription group) {
+            return group.members().size();
         } else if (response instanceof Listed listed) {
             return listed.groups().size();
         } else if (response instanceof Assigned assigned && assigned.assignment() != null) {
@@ -140,10 +171,15 @@ record GroupDecider(
         return response instanceof ConsumerDescription group ? group.members().size() : 0;
     }
 
-    /** A heartbeat that only renews a session adds little to the backlog, and refusing it would evict a healthy member. */
+    /** A heartbeat that only renews a session adds little to the backlog, and refusing it would evict a healthy member. Saves are paced. */
     @Override
     public boolean ignoresBacklog(GroupEvent request) {
         return request instanceof Heartbeat
+                || request instanceof ShareRequest.Save
+                || (request instanceof ShareRequest.ShareHeartbeat share
+                        && share.epoch() > 0
+                        && share.topics() == null
+                        && share.rackId() == null)
                 || (request instanceof ConsumerHeartbeat heartbeat
                         && heartbeat.epoch() > 0
                         && heartbeat.topics() == null
@@ -180,6 +216,6 @@ record GroupDecider(
 
     @Override
     public List<Long> unload() {
-        return shard.unload().stream().map(Reply::token).toList();
+        return Stream.concat(shard.unload().stream().map(Reply::token), saves.unload().stream()).toList();
     }
 }

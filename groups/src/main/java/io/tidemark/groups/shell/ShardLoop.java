@@ -22,6 +22,8 @@ import io.tidemark.groups.Response.Deleted;
 import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Response.Listed;
 import io.tidemark.groups.Response.Listing;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.groups.Topics;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.groups.assign.RangeAssignor;
@@ -45,9 +47,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +74,11 @@ public final class ShardLoop implements GroupCoordinator {
     private final SafetyRules rules;
     private final GroupMetrics metrics;
     private final ExpiryLog expiries = new ExpiryLog();
+    private final Supplier<SavePacer> pacers;
+    private final Clock clock;
+    /** The monotonic minute in which the log last said that a queue needs a newer storage format. */
+    private final AtomicLong warnedMinute = new AtomicLong(Long.MIN_VALUE);
+
     private final BiConsumer<String, Consumer<Response>> finder;
     private final ShardSet<GroupDecider, GroupEvent, Response> shards;
     /** Each loop writes its own; its loads read it too. */
@@ -100,6 +109,9 @@ public final class ShardLoop implements GroupCoordinator {
         this.rules = host.rules();
         this.metrics = new GroupMetrics(host.registry());
         this.finder = finder;
+        this.clock = host.clock();
+        AtomicLong heldSaveBytes = new AtomicLong(settings.maxHeapBytes() / 4);
+        this.pacers = () -> new SavePacer(heldSaveBytes, commitTimeout);
         this.topicsByLoop = new AtomicReferenceArray<>(
                 Collections.nCopies(host.loopCount(), new Topics(Collections.emptySortedMap()))
                         .toArray(new Topics[0]));
@@ -127,7 +139,7 @@ public final class ShardLoop implements GroupCoordinator {
                         partition,
                         shard.orphans());
             }
-            return new GroupDecider(shard, fitted.maxBatchBytes(), () -> topicsByLoop.get(loop), metrics, expiries);
+            return new GroupDecider(shard, fitted.maxBatchBytes(), () -> topicsByLoop.get(loop), metrics, expiries, pacers.get());
         });
     }
 
@@ -173,11 +185,21 @@ public final class ShardLoop implements GroupCoordinator {
     public Cancellable submit(GroupRequest request, Consumer<Response> callback) {
         long token = request.token();
         String group = request.group();
-        shards.submit(group, token, request, callback);
+        shards.submit(group, token, request, request instanceof ShareRequest ? callback.andThen(this::warn) : callback);
         if (!(request instanceof Join || request instanceof Sync)) {
             return () -> {};
         }
         return () -> shards.abandon(group, token, new Abandoned(token));
+    }
+
+    /** Kafka's share consumer replaces the message of this error with one of its own. */
+    private void warn(Response response) {
+        if (response instanceof Failed failed && failed.error() == GroupError.UNSUPPORTED_VERSION) {
+            long minute = Duration.ofNanos(clock.monotonicNs()).toMinutes();
+            if (warnedMinute.getAndSet(minute) != minute) {
+                LOG.warn("refused a client: {}", failed.message());
+            }
+        }
     }
 
     @Override
@@ -237,6 +259,13 @@ public final class ShardLoop implements GroupCoordinator {
     public void unstableOffsets(Consumer<List<Unstable>> callback) {
         shards.readAll(
                 decider -> decider.shard().unstableOffsets(),
+                parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
+    }
+
+    /** {@link GroupShard#unattended} of the loaded shards. */
+    public void unattended(Consumer<List<ShareResponse.Unattended>> callback) {
+        shards.readAll(
+                decider -> decider.shard().unattended(),
                 parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
     }
 

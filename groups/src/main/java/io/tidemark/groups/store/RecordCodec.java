@@ -5,6 +5,8 @@ import io.tidemark.groups.GroupRecord.Head;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
+import io.tidemark.groups.PartitionId;
+import io.tidemark.groups.ShareRecords;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.BufferUnderflowException;
@@ -22,6 +24,8 @@ public final class RecordCodec {
     private static final short ENDED_TRANSACTION_KEY = 1004;
     private static final short TOPIC_LIST_KEY = 1005;
     private static final short MOVED_KEY = 1006;
+    private static final short SHARE_STATE_KEY = 1007;
+    private static final short SHARE_BASE_KEY = 1008;
     private static final short OFFSET_VALUE = 4;
     private static final short PROTOBUF_VALUE = 0;
     private static final int TOPIC_ID_TAG = 0;
@@ -61,6 +65,8 @@ public final class RecordCodec {
                         .putLong(key.producerId());
             case ENDED_TRANSACTION -> out.putShort(ENDED_TRANSACTION_KEY).putLong(key.producerId());
             case MOVED -> putString(putString(out.putShort(MOVED_KEY), group), name);
+            case SHARE_STATE -> putPartition(putString(out.putShort(SHARE_STATE_KEY), group), key.partitionId());
+            case SHARE_BASE -> putPartition(putString(out.putShort(SHARE_BASE_KEY), group), key.partitionId());
         }
         return out.flip();
     }
@@ -120,6 +126,8 @@ public final class RecordCodec {
                         in.getLong());
             case ENDED_TRANSACTION_KEY -> RecordKey.endedTransaction(in.getLong());
             case MOVED_KEY -> RecordKey.moved(string(in, in.getShort()), string(in, in.getShort()));
+            case SHARE_STATE_KEY -> RecordKey.shareState(string(in, in.getShort()), partition(in));
+            case SHARE_BASE_KEY -> RecordKey.shareBase(string(in, in.getShort()), partition(in));
             default -> null;
         };
     }
@@ -148,6 +156,10 @@ public final class RecordCodec {
             return RecordKey.Kind.TOPIC_LIST;
         } else if (value instanceof GroupRecord.Moved) {
             return RecordKey.Kind.MOVED;
+        } else if (value instanceof ShareRecords.Progress) {
+            return RecordKey.Kind.SHARE_STATE;
+        } else if (value instanceof ShareRecords.Base) {
+            return RecordKey.Kind.SHARE_BASE;
         }
         return value instanceof Head ? RecordKey.Kind.HEAD : RecordKey.Kind.MEMBER;
     }
@@ -172,6 +184,14 @@ public final class RecordCodec {
             throw new IllegalArgumentException("an offset has no topic id");
         }
         return new Offset(offset, leaderEpoch, metadata, commitTimeMs, topicId, link);
+    }
+
+    private static void putPartition(ByteBuffer out, PartitionId id) {
+        out.putLong(id.topic().high()).putLong(id.topic().low()).putInt(id.partition());
+    }
+
+    private static PartitionId partition(ByteBuffer in) {
+        return new PartitionId(new TopicId(in.getLong(), in.getLong()), in.getInt());
     }
 
     private static ByteBuffer putString(ByteBuffer out, byte[] text) {

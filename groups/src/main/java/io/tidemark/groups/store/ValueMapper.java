@@ -15,6 +15,7 @@ import io.tidemark.groups.GroupRecord.Ownership;
 import io.tidemark.groups.GroupRecord.PendingOffset;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.groups.GroupRecord.ShareValue;
 import io.tidemark.groups.GroupRecord.Subscription;
 import io.tidemark.groups.GroupRecord.TopicList;
 import io.tidemark.groups.GroupRecord.Value;
@@ -59,6 +60,8 @@ final class ValueMapper {
                     .setAssignor(head.assignor())
                     .setTopicsHash(head.topicsHash())
                     .setEmptySinceMs(head.emptySinceMs()));
+        } else if (value instanceof ShareValue share) {
+            ShareValueMapper.encode(share, stored);
         } else if (value instanceof PendingOffset pending) {
             stored.setPendingOffset(toStored(pending));
         } else if (value instanceof EndedTransaction ended) {
@@ -92,6 +95,10 @@ final class ValueMapper {
             case ENDED_TRANSACTION_NUMBER -> new EndedTransaction(stored.getEndedTransactionNumber());
             case TOPIC_LIST -> new TopicList(new TreeSet<>(stored.getTopicList().getTopicsList()));
             case MOVED_WITH_OFFSETS -> new Moved(stored.getMovedWithOffsets());
+            case SHARE_HEAD -> ShareValueMapper.fromStored(stored.getShareHead());
+            case SHARE_MEMBER -> ShareValueMapper.fromStored(stored.getShareMember());
+            case SHARE_PROGRESS -> ShareValueMapper.fromStored(stored.getShareProgress());
+            case SHARE_BASE -> ShareValueMapper.fromStored(stored.getShareBase());
             case KIND_NOT_SET -> throw new IllegalArgumentException("a value is of an unknown kind");
         };
     }

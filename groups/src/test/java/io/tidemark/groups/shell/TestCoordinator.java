@@ -21,6 +21,7 @@ import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupSettings;
 import io.tidemark.groups.PartitionId;
+import io.tidemark.groups.QueueSettings;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Response.Fetched;
@@ -84,6 +85,7 @@ final class TestCoordinator {
                         60_000,
                         3_000,
                         group -> new ConsumerTiming(10_000, 1_000),
+                        group -> QueueSettings.DEFAULTS,
                         86_400_000,
                         600_000,
                         1_000,

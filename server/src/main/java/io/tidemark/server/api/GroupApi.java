@@ -18,6 +18,8 @@ import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Failed;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.TopicId;
@@ -43,7 +45,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Consumer groups and their offsets, with Kafka's rights. Each callback runs exactly once, on any thread. */
+/** Consumer groups, queues and their offsets, with Kafka's rights. Each callback runs exactly once, on any thread. */
 public final class GroupApi {
     /** For a request that the coordinator completes without waiting for other members. */
     private static final Cancellable NOTHING_TO_CANCEL = () -> {};
@@ -97,6 +99,9 @@ public final class GroupApi {
             callback.accept(
                     new Failed(GroupError.INVALID_REQUEST, "offsets of a transaction need its transactional id"));
             return NOTHING_TO_CANCEL;
+        } else if (subject(request) instanceof ShareRequest share) {
+            ShareRights.run(caller, share, (allowed, done) -> submitAs(request, allowed, done), callback);
+            return NOTHING_TO_CANCEL;
         } else if (request instanceof ConsumerHeartbeat heartbeat) {
             heartbeat(caller, heartbeat, callback);
             return NOTHING_TO_CANCEL;
@@ -132,11 +137,11 @@ public final class GroupApi {
     }
 
     private static Operation neededOnGroup(GroupRequest request) {
-        if (request instanceof Describe || request instanceof FetchOffsets) {
+        if (request instanceof Describe || request instanceof FetchOffsets || request instanceof ShareRequest.ReadStates) {
             return Operation.DESCRIBE;
         }
         Request subject = subject(request);
-        return subject instanceof DeleteOffsets || subject instanceof DeleteGroups ? Operation.DELETE : Operation.READ;
+        return subject instanceof DeleteOffsets || subject instanceof DeleteGroups || subject instanceof ShareRequest.DeleteStates ? Operation.DELETE : Operation.READ;
     }
 
     /** A validation needs the rights of its change. */
@@ -261,7 +266,7 @@ public final class GroupApi {
     }
 
     /** Removes the refused ones from a request's partitions, submits the request, and adds them to its results. */
-    private static void change(
+    static void change(
             Caller caller,
             Collection<TopicPartition> partitions,
             Consumer<Consumer<Response>> submit,
@@ -327,8 +332,13 @@ public final class GroupApi {
     }
 
     private Response unlessItRevealsTopics(Caller caller, Response response) {
-        if (response instanceof Response.ConsumerDescription description
-                && !topicsOf(description.members().values()).allMatch(caller::sees)) {
+        Stream<String> topics = Stream.empty();
+        if (response instanceof Response.ConsumerDescription group) {
+            topics = topicsOf(group.members().values());
+        } else if (response instanceof ShareResponse.ShareDescription queue) {
+            topics = queue.members().values().stream().flatMap(member -> member.topics().stream()).distinct();
+        }
+        if (!topics.allMatch(caller::sees)) {
             String why = "the group uses a topic that principal " + caller.principal() + " may not describe";
             return new Failed(
                     GroupError.TOPIC_AUTHORIZATION_FAILED, caller.refuse(why).orElseThrow());

@@ -6,6 +6,8 @@ import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupEvent.Leave;
 import io.tidemark.groups.Response;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.audit.AuditEvent.Outcome;
 import java.util.LinkedHashMap;
@@ -21,7 +23,9 @@ final class GroupAudit {
     static Consumer<Response> of(Caller caller, GroupRequest request, Consumer<Response> callback) {
         if (request instanceof CommitOffsets commit && commit.epoch() < 0) {
             return ofCommit(caller, commit, callback);
-        } else if (request instanceof DeleteOffsets) {
+        } else if (request instanceof ShareRequest.Seek seek) {
+            return recording(caller, "AlterOffsets", request.group(), Map.of("offsets", seek.offsets()), callback);
+        } else if (request instanceof DeleteOffsets || request instanceof ShareRequest.DeleteStates) {
             return of(caller, "DeleteOffsets", request.group(), callback);
         } else if (request instanceof Leave leave && isRemoval(leave)) {
             List<String> instances = leave.members().stream()
@@ -54,9 +58,9 @@ final class GroupAudit {
                                 failed.error().name(),
                                 details);
             } else if (response instanceof Response.PartitionResults results) {
-                Map<String, ?> byPartition = Map.of("results", results.errors());
-                caller.audit()
-                        .change(action, resource, isAnyDone(results) ? Outcome.DONE : Outcome.FAILED, "", byPartition);
+                recordResults(caller, action, resource, details, results.errors());
+            } else if (response instanceof ShareResponse.TopicResults results) {
+                recordResults(caller, action, resource, details, results.errors());
             } else if (response instanceof Response.Left left && !left.errors().contains(GroupError.NONE)) {
                 caller.audit().change(action, resource, Outcome.FAILED, "", details);
             } else {
@@ -64,6 +68,13 @@ final class GroupAudit {
             }
             callback.accept(response);
         };
+    }
+
+    private static void recordResults(
+            Caller caller, String action, String resource, Map<String, ?> details, Map<?, GroupError> results) {
+        Map<String, Object> all = new LinkedHashMap<>(details);
+        all.put("results", results);
+        caller.audit().change(action, resource, results.containsValue(GroupError.NONE) ? Outcome.DONE : Outcome.FAILED, "", all);
     }
 
     /** No protocol tells an operator's commit from that of a consumer with assigned partitions, which commits all the time. */

@@ -64,14 +64,15 @@ public final class SettingsApi {
         SettingsChange checked;
         try {
             checkId(group);
-            checked = groups.checked(change);
+            checked = groups.toStore(group, change, caller.isRestricted() ? caller.principal().name() : "");
         } catch (SettingRefusal e) {
             audit.accept(e.error());
             throw e;
         }
         store.alter(new GroupSettingsStore.Request(group, checked, groups::conflict, validateOnly), outcome -> {
             audit.accept(outcome.error());
-            callback.accept(outcome);
+            callback.accept(new GroupSettingsStore.Outcome(
+                    outcome.error(), outcome.message(), GroupOverrides.visible(outcome.overrides())));
         });
     }
 

@@ -44,6 +44,7 @@ final class Groups {
                 config.maxSessionTimeoutMs(),
                 config.initialRebalanceDelayMs(),
                 overrides::timing,
+                overrides::queue,
                 config.retention().toMillis(),
                 config.retentionCheckInterval().toMillis(),
                 config.maxGroupSize(),

@@ -11,11 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A setting of a group in milliseconds, with the default and the bounds that this broker gives it.
+ * A numeric setting of a group, with the default and the bounds that this broker gives it.
  *
  * @param inherited the broker's setting, for groups without an override
  */
-record GroupKey(String name, String doc, ConfigEntry inherited, int defaultMs, int minMs, int maxMs) {
+record GroupKey(String name, String doc, ConfigEntry inherited, int byDefault, int min, int max) {
     /**
      * The bounds are widened to include the default, which they do not limit.
      *
@@ -23,21 +23,29 @@ record GroupKey(String name, String doc, ConfigEntry inherited, int defaultMs, i
      */
     static GroupKey of(String name, String doc, Map<String, ConfigEntry> broker) {
         ConfigEntry inherited = Objects.requireNonNull(broker.get("group." + name));
-        int defaultMs = millis(inherited);
+        int byDefault = number(inherited);
         return new GroupKey(
                 name,
                 doc,
                 inherited,
-                defaultMs,
-                Math.min(defaultMs, millis(Objects.requireNonNull(broker.get(boundKey(name, "min"))))),
-                Math.max(defaultMs, millis(Objects.requireNonNull(broker.get(boundKey(name, "max"))))));
+                byDefault,
+                Math.min(byDefault, number(Objects.requireNonNull(broker.get(boundKey(name, "min"))))),
+                Math.max(byDefault, number(Objects.requireNonNull(broker.get(boundKey(name, "max"))))));
+    }
+
+    /** With the description of the broker's setting. If the broker has no bounds for it, it is only not negative. */
+    static GroupKey of(String name, Map<String, ConfigEntry> broker) {
+        ConfigEntry inherited = Objects.requireNonNull(broker.get("group." + name));
+        return broker.containsKey(boundKey(name, "min"))
+                ? of(name, inherited.doc(), broker)
+                : new GroupKey(name, inherited.doc(), inherited, number(inherited), 0, Integer.MAX_VALUE);
     }
 
     private static String boundKey(String name, String side) {
-        return name.replace("consumer.", "group.consumer." + side + ".");
+        return "group." + name.replaceFirst("\\.", "." + side + ".");
     }
 
-    private static int millis(ConfigEntry validated) {
+    static int number(ConfigEntry validated) {
         return parse(validated.key(), validated.value()).orElseThrow();
     }
 
@@ -52,12 +60,13 @@ record GroupKey(String name, String doc, ConfigEntry inherited, int defaultMs, i
     /** The value as it is stored. */
     String checked(String text) throws SettingRefusal {
         int value = parse(name, text).orElse(-1);
-        if (value < minMs || value > maxMs) {
+        if (value < min || value > max) {
+            String bounds = min == 0
+                    ? ""
+                    : ", as the broker's " + boundKey(name, "min") + " and " + boundKey(name, "max") + " allow";
             throw new SettingRefusal(
                     ErrorCode.INVALID_CONFIG,
-                    name + " must be an integer from " + minMs + " to " + maxMs + ", as the broker's "
-                            + boundKey(name, "min") + " and "
-                            + boundKey(name, "max") + " allow, not \"" + text + "\"");
+                    name + " must be an integer from " + min + " to " + max + bounds + ", not \"" + text + "\"");
         }
         return Integer.toString(value);
     }
@@ -66,14 +75,14 @@ record GroupKey(String name, String doc, ConfigEntry inherited, int defaultMs, i
     int valueOf(Map<String, String> overrides) {
         String text = overrides.get(name);
         return text == null
-                ? defaultMs
-                : Math.max(minMs, Math.min(maxMs, parse(name, text).orElse(defaultMs)));
+                ? byDefault
+                : Math.max(min, Math.min(max, parse(name, text).orElse(byDefault)));
     }
 
-    ConfigEntry entry(Map<String, String> overrides, int inForceMs) {
+    ConfigEntry entry(Map<String, String> overrides, int inForce) {
         SortedMap<Source, String> values = new TreeMap<>(inherited.values());
-        if (overrides.containsKey(name) || inForceMs != defaultMs) {
-            values.put(Source.GROUP, Integer.toString(inForceMs));
+        if (overrides.containsKey(name) || inForce != byDefault) {
+            values.put(Source.GROUP, Integer.toString(inForce));
         }
         return new ConfigEntry(name, Source.GROUP, values, doc);
     }

@@ -27,6 +27,9 @@ import io.tidemark.groups.GroupState;
 import io.tidemark.groups.GroupType;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.Response;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
+import io.tidemark.groups.share.ShareState;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Acl;
@@ -37,11 +40,15 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.audit.AuditSink;
+import io.tidemark.server.audit.Auditor;
 import io.tidemark.server.metadata.ClusterView;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -86,6 +93,20 @@ final class GroupApiTest {
             new GroupEvent.Validation("g", new GroupEvent.DeleteGroups(1, new TreeSet<>(List.of("g")))),
             DELETE);
 
+    private static final Map<GroupRequest, Operation> QUEUE_RIGHTS = Map.of(
+            new ShareRequest.ShareHeartbeat(1, "g", "m", 1, CLIENT, null, null, false),
+            READ,
+            new ShareRequest.ReadStates(1, "g"),
+            DESCRIBE,
+            new ShareRequest.Seek(1, "g", new TreeMap<>()),
+            READ,
+            new ShareRequest.DeleteStates(1, "g", new TreeSet<>()),
+            DELETE);
+
+    private static final List<GroupRequest> OF_LEADERS = List.of(
+            new ShareRequest.Claim(1, "g", new PartitionId(new TopicId(1, 1), 0), 0),
+            new ShareRequest.Save(1, "g", new PartitionId(new TopicId(1, 1), 0), 1, 1, ShareState.startingAt(9)));
+
     private final List<GroupRequest> submitted = new ArrayList<>();
     private final List<Response> responses = new ArrayList<>();
     private final Queue<Runnable> worker = new ArrayDeque<>();
@@ -103,12 +124,18 @@ final class GroupApiTest {
     // Fails if: a request kind needs another right than in Kafka, or a new kind has no case here
     @Test
     void shouldNeedExactlyKafkasRightOnTheGroup() {
-        assertThat(Stream.concat(RIGHTS.keySet().stream(), Stream.of(IN_TRANSACTION))
+        Map<GroupRequest, Operation> rights = new HashMap<>(RIGHTS);
+        rights.putAll(QUEUE_RIGHTS);
+        assertThat(Stream.of(rights.keySet(), OF_LEADERS, List.of(IN_TRANSACTION))
+                        .flatMap(Collection::stream)
                         .<Class<?>>map(Object::getClass))
-                .containsExactlyInAnyOrder(GroupRequest.class.getPermittedSubclasses());
+                .containsExactlyInAnyOrder(Stream.of(GroupRequest.class, ShareRequest.class)
+                        .flatMap(kind -> Stream.of(kind.getPermittedSubclasses()))
+                        .filter(kind -> kind != ShareRequest.class)
+                        .toArray(Class<?>[]::new));
         for (Operation granted : List.of(READ, DESCRIBE, DELETE)) {
             allow(Access.toGroup(granted, "g"), Access.toGroup(Operation.ALL, "h"));
-            RIGHTS.forEach((request, needed) -> {
+            rights.forEach((request, needed) -> {
                 submitted.clear();
                 boolean passes = needed == granted || needed == DESCRIBE;
                 assertThat(error(call(request))).isEqualTo(passes ? GroupError.NONE : GROUP_AUTHORIZATION_FAILED);
@@ -120,6 +147,57 @@ final class GroupApiTest {
                     .containsExactly(GroupError.NONE, granted == DELETE ? GroupError.NONE : GROUP_AUTHORIZATION_FAILED);
             responses.clear();
         }
+    }
+
+    @Test
+    void shouldLetNoClientClaimOrSaveTheStateOfAQueue() {
+        caller = Caller.ANONYMOUS;
+
+        OF_LEADERS.forEach(request -> assertThat(error(call(request))).isEqualTo(GroupError.INVALID_REQUEST));
+
+        assertThat(submitted).isEmpty();
+    }
+
+    @Test
+    void shouldChangeAndAuditOnlyTheStatesOfTopicsThatTheCallerMayRead() {
+        List<String> audited = new ArrayList<>();
+        AuditSink sink = (event, details) -> audited.add(event.action() + " " + event.outcome());
+        caller = caller.calling("any", Auditor.of(sink, "clients"));
+        allow(Access.toGroup(Operation.ALL, "g"), Access.toTopic(READ, "open"), Access.toTopic(DESCRIBE, "secret"));
+        var seek = new ShareRequest.Seek(1, "g", new TreeMap<>(Map.of(OPEN, 1L, SECRET, 1L)));
+        var allowed = new ShareRequest.Seek(1, "g", new TreeMap<>(Map.of(OPEN, 1L)));
+
+        next = new Response.PartitionResults(new TreeMap<>(Map.of(OPEN, GroupError.NONE)));
+        assertThat(List.of(call(seek), call(new GroupEvent.Validation("g", seek))))
+                .containsOnly(new Response.PartitionResults(
+                        new TreeMap<>(Map.of(OPEN, GroupError.NONE, SECRET, TOPIC_AUTHORIZATION_FAILED))));
+        next = new ShareResponse.TopicResults(new TreeMap<>(Map.of("open", GroupError.NONE)));
+        assertThat(call(new ShareRequest.DeleteStates(1, "g", new TreeSet<>(List.of("open", "secret")))))
+                .isEqualTo(new ShareResponse.TopicResults(
+                        new TreeMap<>(Map.of("open", GroupError.NONE, "secret", TOPIC_AUTHORIZATION_FAILED))));
+
+        assertThat(submitted)
+                .containsExactly(
+                        allowed,
+                        new GroupEvent.Validation("g", allowed),
+                        new ShareRequest.DeleteStates(1, "g", new TreeSet<>(List.of("open"))));
+        assertThat(audited).filteredOn(line -> line.endsWith("DONE")).containsExactly("AlterOffsets DONE", "DeleteOffsets DONE");
+    }
+
+    @Test
+    void shouldRevealNoHiddenTopicOfAQueue() {
+        allow(Access.toGroup(Operation.ALL, "g"), Access.toTopic(READ, "open"));
+        var topics = new TreeSet<>(List.of("open", "secret"));
+        ShareState state = ShareState.startingAt(1);
+
+        assertThat(error(call(new ShareRequest.ShareHeartbeat(1, "g", "m", 0, CLIENT, null, topics, false))))
+                .isEqualTo(TOPIC_AUTHORIZATION_FAILED);
+        next = new ShareResponse.States(new TreeMap<>(Map.of(OPEN, state, SECRET, state)));
+        assertThat(call(new ShareRequest.ReadStates(1, "g")))
+                .isEqualTo(new ShareResponse.States(new TreeMap<>(Map.of(OPEN, state))));
+        var member = new ShareResponse.Member(CLIENT, null, 1, topics, new TreeSet<>());
+        next = new ShareResponse.ShareDescription(GroupState.STABLE, 1, new TreeMap<>(Map.of("m", member)));
+        assertThat(error(call(new GroupEvent.Describe(1, "g")))).isEqualTo(TOPIC_AUTHORIZATION_FAILED);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
 import io.tidemark.model.SettingsChange;
@@ -51,7 +52,7 @@ final class SettingsApiTest {
         Caller member = eve(Access.toGroup(Operation.READ, "g"), Access.toCluster(Operation.ALL));
 
         api.alterGroup(owner, "g", CHANGE, false, outcome -> {});
-        assertThat(api.describeGroup(owner, "g")).hasSize(2);
+        assertThat(api.describeGroup(owner, "g")).extracting(ConfigEntry::key).isEqualTo(GroupOverrides.KEYS);
 
         assertThatThrownBy(() -> api.alterGroup(owner, "h", CHANGE, false, outcome -> {}))
                 .isInstanceOf(NotAuthorizedException.class);

@@ -30,10 +30,17 @@ final class GroupOverridesTest {
         "consumer.session.timeout.ms, 60001, group.consumer.max.session.timeout.ms",
         "consumer.session.timeout.ms, 4295017296, must be an integer",
         "consumer.heartbeat.interval.ms, '', from 5000 to 15000",
-        "share.auto.offset.reset, earliest, share groups and streams groups are not supported",
-        "streams.num.standby.replicas, 1, share groups and streams groups are not supported",
+        "share.auto.offset.reset, none, latest or by_duration:",
+        "share.auto.offset.reset, by_duration:-PT1H, latest or by_duration:",
+        "share.delivery.count.limit, 11, group.share.max.delivery.count.limit",
+        "share.record.lock.duration.ms, 14s, from 15000 to 60000",
+        "share.retry.backoff.ms, -1, from 0 to",
+        "share.isolation.level, committed, read_committed or read_uncommitted",
+        "errors.deadletterqueue.topic.name, orders, dlq.",
+        "errors.deadletterqueue.principal, admin, is unknown",
+        "streams.num.standby.replicas, 1, streams groups are not supported",
         "consumer.assignment.interval.ms, 1000, each assignment at once",
-        "session.timeout.ms, 50000, a group's settings are consumer.heartbeat.interval.ms and"
+        "session.timeout.ms, 50000, a group's settings are consumer.heartbeat.interval.ms"
     })
     void shouldSayWhyItRefusesAValue(String key, String value, String reason) {
         assertThatThrownBy(() -> stock.checked(set(key, value)))
@@ -55,7 +62,7 @@ final class GroupOverridesTest {
 
         assertThat(stock.timing("g")).isEqualTo(new ConsumerTiming(50_000, 5_000));
         assertThat(stock.timing("h")).isEqualTo(new ConsumerTiming(45_000, 5_000));
-        assertThat(stock.describe("g")).extracting(ConfigEntry::source).containsExactly(Source.DEFAULT, Source.GROUP);
+        assertThat(stock.describe("g")).extracting(ConfigEntry::source).startsWith(Source.DEFAULT, Source.GROUP);
         assertThat(stock.describe("g").get(1).values().values()).containsExactly("50000", "45000");
     }
 
@@ -64,7 +71,7 @@ final class GroupOverridesTest {
         stock.adopt(Map.of("g", Map.of(SESSION, "900000", HEARTBEAT, "1"), "damaged", Map.of(SESSION, "soon")));
 
         assertThat(stock.timing("g")).isEqualTo(new ConsumerTiming(60_000, 5_000));
-        assertThat(stock.describe("g")).extracting(ConfigEntry::value).containsExactly("5000", "60000");
+        assertThat(stock.describe("g")).extracting(ConfigEntry::value).startsWith("5000", "60000");
         assertThat(stock.timing("damaged")).isEqualTo(new ConsumerTiming(45_000, 5_000));
     }
 

@@ -25,6 +25,8 @@ final class GroupConfigs {
 
     static List<ConfigResult> describe(String group, boolean withSynonyms, boolean withDocumentation, AdminJob job) {
         return job.settings(ResourceType.GROUP, (api, caller) -> api.describeGroup(caller, group)).stream()
+                // Tools copy what they are shown to clusters of Kafka, which refuse these keys.
+                .filter(entry -> !entry.key().startsWith("share.retry.") || entry.source() == Source.GROUP)
                 .map(entry -> describe(entry, withSynonyms, withDocumentation))
                 .toList();
     }
@@ -32,6 +34,7 @@ final class GroupConfigs {
     @SuppressWarnings("EnumOrdinal") // The ordinal of a type is its id on the wire.
     private static ConfigResult describe(ConfigEntry entry, boolean withSynonyms, boolean withDocumentation) {
         List<Synonym> synonyms = entry.values().entrySet().stream()
+                .filter(each -> each.getKey() == Source.GROUP || type(entry) == KafkaConfigs.Type.INT)
                 .map(each -> new Synonym(
                         each.getKey() == Source.GROUP ? entry.key() : "group." + entry.key(),
                         each.getValue(),
@@ -44,8 +47,16 @@ final class GroupConfigs {
                 ConfigDescriptions.code(entry.source()),
                 false,
                 withSynonyms ? synonyms : List.of(),
-                KafkaConfigs.Type.INT.ordinal(),
+                type(entry).ordinal(),
                 withDocumentation ? entry.doc() : null);
+    }
+
+    /** The numbers are the settings that have a broker's key as their default. */
+    private static KafkaConfigs.Type type(ConfigEntry entry) {
+        if (KafkaConfigs.type("group." + entry.key()) != KafkaConfigs.Type.UNKNOWN) {
+            return KafkaConfigs.Type.INT;
+        }
+        return entry.key().endsWith(".enable") ? KafkaConfigs.Type.BOOLEAN : KafkaConfigs.Type.STRING;
     }
 
     /** As in Kafka, deleting a key that a group cannot have changes nothing. */

@@ -1,0 +1,35 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.share.SharePolicy;
+import io.tidemark.groups.share.SharePolicy.DeadLetters;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of one queue that its coordinator applies.
+ *
+ * @param choices what the group's own settings say of its policy
+ */
+public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choices) {
+    public static final QueueSettings DEFAULTS = new QueueSettings(new ConsumerTiming(45_000, 5_000), 200, Choices.ABSENT);
+
+    /**
+     * The parts of a {@link SharePolicy}. Null means that the setting is absent, which changes nothing: a broker can run without the groups'
+     * settings. An empty start or topic was removed on purpose.
+     *
+     * @param principal who last named the topic, or enabled copies of records
+     */
+    public record Choices(
+            @Nullable String start, @Nullable String topic, @Nullable String principal, @Nullable Boolean copiesRecord) {
+        public static final Choices ABSENT = new Choices(null, null, null, null);
+
+        SharePolicy appliedTo(SharePolicy stored) {
+            DeadLetters old = Objects.requireNonNullElse(stored.deadLetters(), new DeadLetters("", "", false));
+            DeadLetters next = new DeadLetters(
+                    Objects.requireNonNullElse(topic, old.topic()),
+                    Objects.requireNonNullElse(principal, old.principal()),
+                    Objects.requireNonNullElse(copiesRecord, old.copiesRecord()));
+            return new SharePolicy(Objects.requireNonNullElse(start, stored.start()), next.topic().isEmpty() ? null : next);
+        }
+    }
+}
