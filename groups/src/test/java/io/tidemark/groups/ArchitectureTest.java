@@ -19,6 +19,6 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Test
     void shouldDecideWithoutDoing() {
-        checkDeciders(JavaClass.Predicates.resideInAnyPackage("io.tidemark.groups", "io.tidemark.groups.assign"));
+        checkDeciders(JavaClass.Predicates.resideInAnyPackage("io.tidemark.groups", "io.tidemark.groups.assign", "io.tidemark.groups.share"));
     }
 }
