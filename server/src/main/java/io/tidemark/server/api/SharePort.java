@@ -64,7 +64,12 @@ public interface SharePort {
      * @param partitions each that has acknowledgements, records or an error
      * @param release frees the batches and their charge; the transport runs it once, when it has written or dropped them
      */
-    record Result(ErrorCode error, String message, int lockMs, List<Part> partitions, Runnable release) {}
+    record Result(ErrorCode error, String message, int lockMs, List<Part> partitions, Runnable release) {
+        /** The whole request was refused, and changed nothing. */
+        public static Result failed(ErrorCode error, String message) {
+            return new Result(error, message, 0, List.of(), () -> {});
+        }
+    }
 
     /**
      * The outcome in one partition; null means success.

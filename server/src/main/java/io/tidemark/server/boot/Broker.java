@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.share.ShareFeature;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.Files.LockHeldException;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -60,6 +61,7 @@ public final class Broker {
                 new BrokerContext(config, runtime, thread, zooKeeper.access(), transport, metadata, telemetry, health);
         List<BrokerFeature> features = List.of(
                 new TierFeature(context),
+                new ShareFeature(),
                 new MirrorFeature(context, Optional.of(runtime.scheduler())),
                 new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, assembly::complete, assembly::completeExceptionally);
