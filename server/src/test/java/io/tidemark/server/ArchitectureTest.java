@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The broker process: it sees the whole broker, and speaks gRPC at two edges. */
 final class ArchitectureTest extends ArchitectureContract {
     private static final String TIER = "io.tidemark.server.tier..";
+    private static final String SHARE = "io.tidemark.server.share..";
     private static final String MIRROR = "io.tidemark.server.mirror..";
     private static final String AUTOPILOT = "io.tidemark.server.autopilot..";
 
@@ -109,7 +110,7 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldAssembleABrokerWithoutATransportOrAThread() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..", TIER, MIRROR, AUTOPILOT)
+                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..", TIER, SHARE, MIRROR, AUTOPILOT)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -130,10 +131,10 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldAssembleABrokerWithoutKnowingItsFeatures() {
         check(noClasses()
                 .that(not(resideInAnyPackage(
-                        TIER, MIRROR, AUTOPILOT, "io.tidemark.server.boot..", "io.tidemark.server.grpc..")))
+                        TIER, SHARE, MIRROR, AUTOPILOT, "io.tidemark.server.boot..", "io.tidemark.server.grpc..")))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(TIER, MIRROR, AUTOPILOT)
+                .resideInAnyPackage(TIER, SHARE, MIRROR, AUTOPILOT)
                 .because(
                         "the process lists the features and serves their calls; the assembly sees only BrokerFeature"));
     }

@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.tidemark.server.api.SharePeers;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -70,6 +71,7 @@ final class RequestLayerTest {
                 .resideInAnyPackage(
                         "io.tidemark.server.api..",
                         "io.tidemark.server.tier..",
+                        "io.tidemark.server.share..",
                         "io.tidemark.server.mirror..",
                         "io.tidemark.server.autopilot..")
                 .should()
@@ -132,6 +134,7 @@ final class RequestLayerTest {
         onlyTransportOf(LocalController.class, ControllerService.class);
         onlyTransportOf(LocalLeader.class, LeaderService.class);
         onlyTransportOf(LeaderLags.class, LeaderService.class);
+        onlyTransportOf(SharePeers.class, LeaderService.class);
         onlyTransportOf(TxnService.class, LeaderService.class);
         onlyTransportOf(TxnCoordinator.class, LeaderService.class);
         onlyTransportOf(ReplicaFetchPort.class, ReplicaFetchService.class);

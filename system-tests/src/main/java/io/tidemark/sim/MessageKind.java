@@ -84,6 +84,11 @@ public enum MessageKind {
     /** A broker asks a transaction coordinator whether it knows open transactions. */
     CLAIM(Way.CALL),
     CLAIM_ANSWER(Way.ANSWER),
+    /** A leader claims share partitions at a queue's coordinator, or saves their state. */
+    SAVE_QUEUE(Way.CALL),
+    SAVE_QUEUE_ANSWER(Way.ANSWER),
+    /** A coordinator asks a leader to claim share partitions. */
+    ATTEND_QUEUES(Way.NOTICE),
     /** A broker asks another which topics it has logs of. */
     INVENTORY(Way.CALL),
     INVENTORY_ANSWER(Way.ANSWER),

@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -149,6 +150,11 @@ final class SimPeers
     @Override
     public PeerClocks clocks() {
         return this::readClock;
+    }
+
+    @Override
+    public SharePeers queues() {
+        return new SimSharePeers(network, threads, this::host);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.server.share.ShareFeature;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.QuotaStore;
@@ -100,7 +101,9 @@ public final class SimProcess {
                 new Notes(),
                 new HealthChecks(environment.clock(), environment.registry()));
         List<BrokerFeature> features = List.of(
-                new TierFeature(context), new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
+                new TierFeature(context),
+                new ShareFeature(context, source -> {}),
+                new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, started -> {}, this::onStartFailure);
     }
 

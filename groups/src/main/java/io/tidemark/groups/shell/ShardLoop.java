@@ -84,6 +84,8 @@ public final class ShardLoop implements GroupCoordinator {
     /** Each loop writes its own; its loads read it too. */
     private final AtomicReferenceArray<Topics> topicsByLoop;
 
+    private volatile Runnable onUnattendedLoaded = () -> {};
+
     /**
      * What a coordinator runs on.
      *
@@ -132,6 +134,9 @@ public final class ShardLoop implements GroupCoordinator {
             GroupSettings fitted = settings.withBatchesOfAtMost(log.maxBatchBytes());
             GroupShard shard = GroupShard.load(fitted, ASSIGNORS, values, topicsByLoop.get(loop), now, rules);
             shard.refuse(unreadable);
+            if (!shard.unattended().isEmpty()) {
+                onUnattendedLoaded.run();
+            }
             if (shard.orphans() > 0) {
                 LOG.warn(
                         "{}-{}: deleting {} members whose group or topics were deleted; this replica has missed tombstones",
@@ -267,6 +272,11 @@ public final class ShardLoop implements GroupCoordinator {
         shards.readAll(
                 decider -> decider.shard().unattended(),
                 parts -> callback.accept(parts.stream().flatMap(List::stream).toList()));
+    }
+
+    /** Runs the listener, on any thread, when a shard is being loaded that has something for {@link #unattended}. */
+    public void onUnattendedLoaded(Runnable listener) {
+        onUnattendedLoaded = listener;
     }
 
     /** Stores a link's offsets. */

@@ -1,5 +1,6 @@
 package io.tidemark.server.api;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.Acknowledgement;
@@ -62,9 +63,15 @@ public interface SharePort {
 
     /**
      * @param partitions each that has acknowledgements, records or an error
+     * @param lease has the batches' memory; a transport that needs it after {@code release} transfers it
      * @param release frees the batches and their charge; the transport runs it once, when it has written or dropped them
      */
-    record Result(ErrorCode error, String message, int lockMs, List<Part> partitions, Runnable release) {
+    record Result(ErrorCode error, String message, int lockMs, List<Part> partitions, ReadLease lease, Runnable release) {
+        /** With batches on the heap. */
+        public Result(ErrorCode error, String message, int lockMs, List<Part> partitions, Runnable release) {
+            this(error, message, lockMs, partitions, ReadLease.NONE, release);
+        }
+
         /** The whole request was refused, and changed nothing. */
         public static Result failed(ErrorCode error, String message) {
             return new Result(error, message, 0, List.of(), () -> {});

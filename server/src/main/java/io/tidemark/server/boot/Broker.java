@@ -61,7 +61,7 @@ public final class Broker {
                 new BrokerContext(config, runtime, thread, zooKeeper.access(), transport, metadata, telemetry, health);
         List<BrokerFeature> features = List.of(
                 new TierFeature(context),
-                new ShareFeature(),
+                new ShareFeature(context, source -> {}),
                 new MirrorFeature(context, Optional.of(runtime.scheduler())),
                 new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, assembly::complete, assembly::completeExceptionally);

@@ -1,5 +1,7 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.peer.GrpcSharePeers;
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -174,6 +176,11 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public Sources sources() {
         return sources.isPresent() ? sources.get() : Sources.NONE;
+    }
+
+    @Override
+    public SharePeers queues() {
+        return new GrpcSharePeers(connections);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.share.ShareFeature;
 import io.grpc.BindableService;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.server.api.AdminApi;
@@ -55,7 +56,7 @@ final class PeerServices {
                 commands,
                 controller,
                 controller.adminCalls(),
-                new LeaderService(leader, lags, broker.transactions(), target::takeInventory, admin, context));
+                new LeaderService(leader, lags, new LeaderService.Coordination(broker.transactions(), broker.feature(ShareFeature.class).receiver()), target::takeInventory, admin, context));
     }
 
     /** Shared by all of them, so that a stop ends every stream. */

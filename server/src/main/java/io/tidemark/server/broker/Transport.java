@@ -1,5 +1,6 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -59,6 +60,8 @@ public interface Transport {
         PeerClocks clocks();
 
         TxnPeers transactions();
+
+        SharePeers queues();
 
         /**
          * Asks the controller once, as this broker. The callback gets the error and its message, once, on any thread.

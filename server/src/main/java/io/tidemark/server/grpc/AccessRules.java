@@ -114,6 +114,8 @@ final class AccessRules implements ServerInterceptor {
                 LeaderServiceGrpc.getMeasureLagMethod(),
                 LeaderServiceGrpc.getWriteMarkersMethod(),
                 LeaderServiceGrpc.getClaimWritesMethod(),
+                LeaderServiceGrpc.getSaveQueueMethod(),
+                LeaderServiceGrpc.getAttendQueuesMethod(),
                 LeaderServiceGrpc.getTakeInventoryMethod(),
                 LeaderServiceGrpc.getDescribeReplicasMethod(),
                 LeaderServiceGrpc.getConfirmPartitionsMethod()));

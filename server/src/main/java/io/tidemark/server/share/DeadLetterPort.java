@@ -1,6 +1,7 @@
 package io.tidemark.server.share;
 
 import io.tidemark.groups.share.ShareState;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 
@@ -15,6 +16,8 @@ public interface DeadLetterPort {
         String group();
 
         TopicPartition partition();
+
+        TopicId topicId();
 
         /** The lowest dead runs, ascending; none once the share partition is dropped. */
         List<ShareState.Run> dead();

@@ -397,6 +397,8 @@ final class SecurityIT {
                         "WriteMarkers",
                         "ConfirmPartitions",
                         "ClaimWrites",
+                        "SaveQueue",
+                        "AttendQueues",
                         "TakeInventory",
                         "DescribeReplicas",
                         "FindCoordinator",

@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch.internal;
 
+import io.tidemark.runtime.Cancellable;
 import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.model.TopicPartition;
@@ -42,6 +43,12 @@ public final class PartitionWatches {
     /** For one session, which must close it. */
     public <T> WatchedPartitions<T> open() {
         return new WatchedPartitions<>(this, replicas, waiting, clock);
+    }
+
+    /** Runs the listener after each {@link #changed} of the partition, on that thread. It may still run just after the cancellation. */
+    public Cancellable watch(TopicPartition partition, Runnable listener) {
+        add(partition, listener);
+        return () -> remove(partition, listener);
     }
 
     /** A consumer may get another result from the partition now. The caller has published the change, and holds no lock. */

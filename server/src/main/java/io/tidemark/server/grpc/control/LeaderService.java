@@ -1,5 +1,13 @@
 package io.tidemark.server.grpc.control;
 
+import io.tidemark.wire.internal.v1.AttendQueuesResponse;
+import io.tidemark.wire.internal.v1.AttendQueuesRequest;
+import io.tidemark.wire.internal.v1.SaveQueueResponse;
+import io.tidemark.wire.internal.v1.SaveQueueRequest;
+import io.tidemark.server.api.mapping.ShareSaveMapper;
+import io.tidemark.groups.ShareResponse;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.server.api.SharePeers;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.model.ErrorCode;
@@ -54,16 +62,20 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
     private final LocalLeader leader;
     private final LeaderLags lags;
     private final TxnService transactions;
+    private final SharePeers.Receiver queues;
     private final Consumer<Consumer<Optional<Inventory>>> inventories;
     private final AdminApi admin;
     private final RequestMeter meter;
     private final RequestMeters meters;
 
+    /** What serves the calls between leaders and coordinators. */
+    public record Coordination(TxnService transactions, SharePeers.Receiver queues) {}
+
     /** @param inventories takes this broker's inventory, and gives it to a callback */
     public LeaderService(
             LocalLeader leader,
             LeaderLags lags,
-            TxnService transactions,
+            Coordination coordination,
             Consumer<Consumer<Optional<Inventory>>> inventories,
             AdminApi admin,
             StreamContext context) {
@@ -71,7 +83,8 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
         this.admin = admin;
         this.leader = leader;
         this.lags = lags;
-        this.transactions = transactions;
+        this.transactions = coordination.transactions();
+        this.queues = coordination.queues();
         this.meters = context.meters();
         this.meter = context.meters().of("LeaderDeleteRecords");
     }
@@ -160,6 +173,25 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
         List<OpenWrite> writes = parse(() -> TxnMapper.fromWire(request), responder);
         if (writes != null) {
             transactions.claim(writes, claims -> responder.respond(TxnMapper.toWire(claims), ErrorCode.NONE));
+        }
+    }
+
+    @Override
+    public void saveQueue(SaveQueueRequest request, StreamObserver<SaveQueueResponse> observer) {
+        UnaryResponder<SaveQueueResponse> responder = new UnaryResponder<>(observer, meters.of("SaveQueue"));
+        List<ShareRequest> requests = parse(() -> ShareSaveMapper.requests(request), responder);
+        if (requests != null) {
+            queues.save(requests, responses -> responder.respond(ShareSaveMapper.saveResponse(responses), ErrorCode.NONE));
+        }
+    }
+
+    @Override
+    public void attendQueues(AttendQueuesRequest request, StreamObserver<AttendQueuesResponse> observer) {
+        UnaryResponder<AttendQueuesResponse> responder = new UnaryResponder<>(observer, meters.of("AttendQueues"));
+        List<ShareResponse.Unattended> partitions = parse(() -> ShareSaveMapper.unattended(request), responder);
+        if (partitions != null) {
+            queues.attend(partitions);
+            responder.respond(AttendQueuesResponse.getDefaultInstance(), ErrorCode.NONE);
         }
     }
 

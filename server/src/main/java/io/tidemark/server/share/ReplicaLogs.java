@@ -1,0 +1,163 @@
+package io.tidemark.server.share;
+
+import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.groups.PartitionId;
+import io.tidemark.groups.share.ShareEpochs;
+import io.tidemark.groups.share.ShareState;
+import io.tidemark.model.Isolation;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.fetch.ReaderKind;
+import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.Limit;
+import io.tidemark.server.api.OffsetQuery;
+import io.tidemark.server.broker.BrokerContext;
+import io.tidemark.server.broker.RequestLayer;
+import io.tidemark.server.metadata.ClusterView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** {@link LedLogs} on this broker's replicas. Reads pass the request layer as the member's, with its rights, quotas and memory. */
+final class ReplicaLogs implements LedLogs {
+    private static final String BY_DURATION = "by_duration:";
+
+    private final Supplier<ClusterView> view;
+    private final ReplicationAssembly replication;
+    private final BrokerApi api;
+    private final Limit responseBytes;
+    private final Clock clock;
+    private final SafetyRules rules;
+
+    ReplicaLogs(BrokerContext context, ReplicationAssembly replication, RequestLayer requests) {
+        this.view = context.metadata()::view;
+        this.replication = replication;
+        this.api = requests.api();
+        this.responseBytes = requests.budgets().responseBytes();
+        this.clock = context.environment().clock();
+        this.rules = context.environment().rules();
+    }
+
+    @Override
+    public Optional<TopicPartition> nameOf(PartitionId partition) {
+        return view.get()
+                .topic(partition.topic())
+                .map(topic -> topic.partitions().get(partition.partition()))
+                .map(PartitionState::partition);
+    }
+
+    @Override
+    public Optional<Leadership> open(PartitionId partition) {
+        return nameOf(partition)
+                .flatMap(replication.local()::partition)
+                .filter(replica -> replica.topicId().equals(partition.topic()))
+                .<Leadership>map(OfReplica::new)
+                .filter(Leadership::lasts);
+    }
+
+    private static Isolation isolation(boolean readsCommitted) {
+        return readsCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+    }
+
+    private final class OfReplica implements Leadership {
+        private final Partition replica;
+        private final long truncations;
+        private volatile int leaderEpoch;
+
+        OfReplica(Partition replica) {
+            PartitionView now = replica.view();
+            this.replica = replica;
+            this.truncations = now.truncations();
+            this.leaderEpoch = now.leaderEpoch();
+        }
+
+        @Override
+        public TopicPartition name() {
+            return replica.partition();
+        }
+
+        @Override
+        public int leaderEpoch() {
+            return leaderEpoch;
+        }
+
+        /** No other leader fits between two adjacent epochs, so members keep their records when only the epoch rises. */
+        @Override
+        public boolean lasts() {
+            PartitionView now = replica.view();
+            if (now.leadsIn(leaderEpoch + 1)) {
+                leaderEpoch = now.leaderEpoch();
+            }
+            return now.leadsIn(leaderEpoch) && now.truncations() == truncations;
+        }
+
+        @Override
+        public long endOffset(boolean readsCommitted) {
+            return replica.view().endOffset(isolation(readsCommitted));
+        }
+
+        @Override
+        public Cancellable watch(Runnable listener) {
+            return replication.watches().watch(name(), listener);
+        }
+
+        @Override
+        public ShareState reconcile(ShareState state) {
+            return ShareEpochs.reconcile(
+                    state,
+                    epoch -> replica.tier().epochs().endOf(epoch).map(end -> new ShareEpochs.End(end.epoch(), end.endOffset())),
+                    replica.log().end().offset(),
+                    rules);
+        }
+
+        @Override
+        public void findStart(String start, boolean readsCommitted, Consumer<OptionalLong> callback) {
+            OffsetQuery.Position position = start.equals("latest") ? OffsetQuery.Position.LATEST : OffsetQuery.Position.EARLIEST;
+            long timestampMs = 0;
+            if (start.startsWith(BY_DURATION)) {
+                Duration age = Duration.parse(start.substring(BY_DURATION.length()));
+                Duration sinceEpoch = Duration.ofMillis(clock.earliestWallMs());
+                position = OffsetQuery.Position.TIMESTAMP;
+                timestampMs = age.compareTo(sinceEpoch) < 0 ? sinceEpoch.minus(age).toMillis() : 0;
+            }
+            OffsetQuery query = new OffsetQuery(name(), replica.topicId(), -1, position, timestampMs, isolation(readsCommitted));
+            // The start is the queue's, and no member's.
+            api.offsets().list(Caller.ANONYMOUS, List.of(query), () -> true, lookups -> callback.accept(
+                    lookups.get(0) instanceof OffsetLookup.Found found ? OptionalLong.of(found.offset()) : OptionalLong.empty()));
+        }
+
+        @Override
+        public void read(Caller caller, long offset, int maxBytes, boolean readsCommitted, Consumer<ReadBatches> callback) {
+            ReadLease lease = api.fetch().lease();
+            ConsumerFetch.Request request = new ConsumerFetch.Request(
+                    0,
+                    1,
+                    maxBytes,
+                    List.of(new ConsumerFetch.Entry(name(), -1, offset, -1, maxBytes, replica.topicId())),
+                    rules.keeps(SafetyRule.SHARE_SKIPS_ABORTED) ? ReaderKind.NATIVE : ReaderKind.KAFKA,
+                    lease,
+                    isolation(readsCommitted));
+            api.fetch().fetch(caller, request, results -> {
+                long chargedBytes = lease.takeCharge();
+                ReadLease kept = lease.transfer();
+                callback.accept(ReadBatches.of(results.get(0), kept, () -> {
+                    kept.release();
+                    responseBytes.add(-chargedBytes);
+                }));
+            });
+        }
+    }
+}
