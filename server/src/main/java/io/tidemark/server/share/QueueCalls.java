@@ -45,8 +45,9 @@ final class QueueCalls {
     }
 
     private void send() {
-        int brokerId = queue.host().coordinators().brokerOf(queue.group());
         queue.lock().run(() -> {
+            // Under the lock, so that a later change of the coordinator finds these calls in flight.
+            int brokerId = queue.host().coordinators().brokerOf(queue.group());
             List<SavedProgress.Call> calls = new ArrayList<>();
             for (LedPartition partition : due) {
                 if (partition.verifyLive()) {
