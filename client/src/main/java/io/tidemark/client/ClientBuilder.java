@@ -5,6 +5,7 @@ import io.tidemark.client.auth.Tokens;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metrics.ClientMetrics;
 import io.tidemark.client.producer.Producer;
+import io.tidemark.client.queue.QueueConsumer;
 import io.tidemark.client.settings.ClientSettings;
 import io.tidemark.client.typed.Deserializer;
 import io.tidemark.client.typed.Serializer;
@@ -14,6 +15,7 @@ import io.tidemark.model.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -118,6 +120,11 @@ public final class ClientBuilder {
                 keys,
                 values,
                 metrics == null ? null : metrics.forConsumer(settings.clientId(), consumer));
+    }
+
+    /** Opens a worker of the queue that {@link #group} names, which shares the records of these topics with the other workers. */
+    public <K, V> QueueConsumer<K, V> queue(Deserializer<K> keys, Deserializer<V> values, String... topics) {
+        return Tidemark.queue(settings.queue(List.of(topics)), keys, values, settings.tls(), settings.tokens());
     }
 
     /** Opens a client for topics, groups and the cluster. */

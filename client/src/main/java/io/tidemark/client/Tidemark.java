@@ -8,7 +8,10 @@ import io.tidemark.client.net.ClientThread;
 import io.tidemark.client.net.GrpcTransport;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.client.queue.QueueConfig;
+import io.tidemark.client.queue.QueueConsumer;
 import io.tidemark.client.tls.TlsContext;
+import io.tidemark.client.typed.Deserializer;
 import io.tidemark.model.TlsFiles;
 import java.util.Optional;
 
@@ -78,6 +81,20 @@ public final class Tidemark {
                 GrpcTransport.forConsumer(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
         tokens.ifPresent(transport::authenticateWith);
         return new Consumer(config, thread.runtime(), transport, () -> release(thread, transport));
+    }
+
+    /**
+     * Opens a consumer of a queue, with TLS and bearer tokens if they are present.
+     *
+     * @throws java.io.UncheckedIOException if the TLS files cannot be used
+     */
+    public static <K, V> QueueConsumer<K, V> queue(
+            QueueConfig config, Deserializer<K> keys, Deserializer<V> values, Optional<TlsFiles> tls, Optional<Tokens> tokens) {
+        ClientThread thread = new ClientThread("tidemark-queue");
+        GrpcTransport transport =
+                new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), config.clientId());
+        tokens.ifPresent(transport::authenticateWith);
+        return new QueueConsumer<>(config, keys, values, thread.runtime(), transport, () -> release(thread, transport));
     }
 
     /** Opens an admin client without TLS. */

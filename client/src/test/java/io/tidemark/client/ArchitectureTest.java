@@ -30,6 +30,8 @@ final class ArchitectureTest extends ArchitectureContract {
         checkDeciders(named(
                 "BatchAccumulator",
                 "FetchBuffer",
+                "Holds",
+                "AcquiredRecords",
                 "TransactionMachine",
                 "RetryRules",
                 "Planner",

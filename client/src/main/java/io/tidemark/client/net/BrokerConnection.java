@@ -1,6 +1,7 @@
 package io.tidemark.client.net;
 
 import com.google.protobuf.Message;
+import io.tidemark.client.net.internal.QueueLane;
 import io.tidemark.runtime.Cancellable;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,6 +29,11 @@ public interface BrokerConnection extends AutoCloseable {
 
     /** Opens a fetch stream for one reader, which must close it. Closing the connection closes it too. */
     FetchLane openFetches();
+
+    /** The same for one member of a queue. Only a transport that lacks queues throws. */
+    default QueueLane openQueue() {
+        throw new UnsupportedOperationException("this transport has no queues");
+    }
 
     void metadata(Wire.MetadataCall call, Consumer<Reply<Metadata>> answer);
 

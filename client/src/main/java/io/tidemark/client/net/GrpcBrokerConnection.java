@@ -9,6 +9,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.client.net.internal.Movement;
+import io.tidemark.client.net.internal.QueueLane;
+import io.tidemark.client.net.internal.QueueWire;
+import io.tidemark.client.net.internal.QueueWireMapper;
 import io.tidemark.mapping.BatchesMarshaller;
 import io.tidemark.mapping.Received;
 import io.tidemark.model.Endpoint;
@@ -29,6 +32,9 @@ import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.QueueRequest;
+import io.tidemark.wire.v1.QueueResponse;
+import io.tidemark.wire.v1.QueueServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -123,6 +129,11 @@ final class GrpcBrokerConnection implements BrokerConnection {
         Lane lane = new Lane();
         lanes.add(lane);
         return lane;
+    }
+
+    @Override
+    public QueueLane openQueue() {
+        return new Exchanges();
     }
 
     @Override
@@ -254,6 +265,37 @@ final class GrpcBrokerConnection implements BrokerConnection {
         public void close() {
             lanes.remove(this);
             fetches.close();
+        }
+    }
+
+    /** One stream of a queue's member. It ends with the channel. */
+    private final class Exchanges implements QueueLane {
+        private final CallStream<QueueRequest, QueueResponse> stream = new CallStream<>(
+                broker,
+                CallStream.Large.RESPONSES,
+                QueueServiceGrpc.newStub(channel)::queueExchange,
+                QueueResponse::getCorrelationId,
+                () -> {});
+
+        @Override
+        public void exchange(QueueWire.Call call, Consumer<Reply<QueueWire.Result>> callback) {
+            stream.call(correlation -> QueueWireMapper.request(correlation, call), reply -> {
+                if (reply instanceof Reply.Value<QueueResponse> response) {
+                    callback.accept(QueueWireMapper.reply(response.value()));
+                } else if (reply instanceof Reply.Failure<QueueResponse> failure) {
+                    callback.accept(failed(failure.error(), failure.message()));
+                }
+            });
+        }
+
+        @Override
+        public void endWait() {
+            stream.call(QueueWireMapper::endWait, reply -> {});
+        }
+
+        @Override
+        public void close() {
+            stream.close();
         }
     }
 

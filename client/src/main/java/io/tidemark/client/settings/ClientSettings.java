@@ -12,6 +12,7 @@ import io.tidemark.client.producer.ProducerConfig.Idempotence;
 import io.tidemark.client.producer.ProducerConfig.Limits;
 import io.tidemark.client.producer.ProducerConfig.Times;
 import io.tidemark.client.producer.ProducerConfig.Transactional;
+import io.tidemark.client.queue.QueueConfig;
 import io.tidemark.client.typed.TypedConsumer;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ClosestName;
@@ -245,6 +246,23 @@ public final class ClientSettings {
                         : Optional.empty(),
                 get(Key.MAX_POLL_INTERVAL).orElse(defaults.rebalanceTimeout()),
                 get(Key.ASSIGNOR).orElse(defaults.assignor()));
+    }
+
+    public QueueConfig queue(List<String> topics) {
+        // Ignoring either would deliver other records than the application expects.
+        for (Key<?> key : List.<Key<?>>of(Key.RESETS_TO_LATEST, Key.ISOLATION)) {
+            require(get(key).isEmpty(), key.name() + " does not apply to a queue; set share." + key.name() + " on its group");
+        }
+        String name = get(Key.GROUP).orElseThrow(() -> new IllegalArgumentException("a queue needs group.id"));
+        QueueConfig defaults = QueueConfig.of(bootstrap(), name, topics);
+        return new QueueConfig(
+                defaults.bootstrap(),
+                name,
+                topics,
+                clientId(),
+                get(Key.MAX_POLL_RECORDS, defaults.maxRecords()),
+                get(Key.FETCH_BYTES, defaults.maxBytes()),
+                get(Key.MAX_POLL_INTERVAL).orElse(defaults.maxHold()));
     }
 
     public Admin.Settings admin() {

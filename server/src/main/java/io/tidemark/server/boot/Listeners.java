@@ -6,6 +6,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.SharePort;
 import io.tidemark.server.autopilot.AutopilotApi;
 import io.tidemark.server.autopilot.AutopilotFeature;
 import io.tidemark.server.broker.BrokerAssembly;
@@ -35,6 +36,7 @@ import io.tidemark.server.grpc.group.GroupMethods;
 import io.tidemark.server.grpc.plain.LimitedSubscriptions;
 import io.tidemark.server.grpc.plain.PlainService;
 import io.tidemark.server.grpc.plain.StoppablePublishes;
+import io.tidemark.server.grpc.queue.QueueService;
 import io.tidemark.server.grpc.txn.TransactionMethods;
 import io.tidemark.server.http.HttpEndpoint;
 import io.tidemark.server.http.JvmMeters;
@@ -46,6 +48,7 @@ import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.mirror.MirrorApis;
 import io.tidemark.server.mirror.MirrorFeature;
 import io.tidemark.server.plain.PlainAccess;
+import io.tidemark.server.share.ShareFeature;
 import io.tidemark.server.tier.TierApi;
 import io.tidemark.server.tier.TierFeature;
 import java.io.IOException;
@@ -71,6 +74,7 @@ final class Listeners {
     private final MirrorApis mirrors;
     private final AutopilotApi autopilot;
     private final GroupMethods groupMethods;
+    private final QueueService queues;
     private final Health health;
     private final GrpcListeners listeners;
     private final KafkaEndpoint kafka;
@@ -104,6 +108,8 @@ final class Listeners {
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         plain = plainService(runtime, clients);
         groupMethods = new GroupMethods(api.groups(), api.metadata());
+        SharePort shares = components.broker().feature(ShareFeature.class).api();
+        queues = new QueueService(api.groups(), shares, clients, runtime.scheduler());
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
                                 config.clientListener().bind(),
@@ -140,7 +146,8 @@ final class Listeners {
                 new ProduceService(api.produce(), clients),
                 new FetchService(api.fetch(), api.offsets(), clients),
                 new MetadataService(api.metadata(), clients),
-                new UnaryService(groupMethods, clients));
+                new UnaryService(groupMethods, clients),
+                queues);
     }
 
     private GrpcListeners.Services forClients(GrpcTransport.Host host, StreamContext clients) {

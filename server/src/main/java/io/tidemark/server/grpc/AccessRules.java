@@ -31,6 +31,7 @@ import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.MirrorServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.QueueServiceGrpc;
 import io.tidemark.wire.v1.QuotaServiceGrpc;
 import io.tidemark.wire.v1.SettingsServiceGrpc;
 import io.tidemark.wire.v1.TierServiceGrpc;
@@ -85,6 +86,7 @@ final class AccessRules implements ServerInterceptor {
                 PlainServiceGrpc.getSubscribeGroupMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(QueueServiceGrpc.getServiceDescriptor().getMethods());
         all.open(SettingsServiceGrpc.getServiceDescriptor().getMethods());
         all.open(TierServiceGrpc.getServiceDescriptor().getMethods());
         all.open(MirrorServiceGrpc.getServiceDescriptor().getMethods());
@@ -125,6 +127,7 @@ final class AccessRules implements ServerInterceptor {
         all.open(FetchServiceGrpc.getServiceDescriptor().getMethods());
         all.open(MetadataServiceGrpc.getServiceDescriptor().getMethods());
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(QueueServiceGrpc.getServiceDescriptor().getMethods());
         return all;
     }
 

@@ -13,9 +13,11 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.server.api.Limit;
 import io.tidemark.server.api.SlowTransfers;
 import io.tidemark.wire.v1.FetchServiceGrpc;
+import io.tidemark.wire.v1.QueueServiceGrpc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,9 @@ final class CallLimits implements ServerInterceptor {
     /** A connection with fewer calls may take from the last quarter of the limit, so one that leaks streams locks nobody out. */
     static final int FEW_CALLS = 16;
 
-    private static final String FETCH = FetchServiceGrpc.getFetchMethod().getFullMethodName();
+    private static final Set<String> FETCHES = Set.of(
+            FetchServiceGrpc.getFetchMethod().getFullMethodName(),
+            QueueServiceGrpc.getQueueExchangeMethod().getFullMethodName());
 
     private final Limit calls;
     private final Limit responseBytes;
@@ -110,7 +114,7 @@ final class CallLimits implements ServerInterceptor {
             if (sizeBytes < LARGE_BYTES) {
                 super.sendMessage(response);
             } else if (responseBytes.isReserveFull()
-                    && !getMethodDescriptor().getFullMethodName().equals(FETCH)) {
+                    && !FETCHES.contains(getMethodDescriptor().getFullMethodName())) {
                 refused = true;
                 refuse(delegate(), Errors.throttled(responseBytes));
                 sending.makeRoom();

@@ -24,6 +24,7 @@ import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.QueueServiceGrpc;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.time.Duration;
 import java.util.HashMap;
@@ -48,6 +49,7 @@ final class CallThrottles implements ServerInterceptor {
         add(
                 Kind.FETCH,
                 FetchServiceGrpc.getFetchMethod(),
+                QueueServiceGrpc.getQueueExchangeMethod(),
                 PlainServiceGrpc.getSubscribeMethod(),
                 PlainServiceGrpc.getSubscribeGroupMethod());
         add(
@@ -58,6 +60,7 @@ final class CallThrottles implements ServerInterceptor {
         add(
                 Kind.COORDINATION,
                 GroupServiceGrpc.getHeartbeatMethod(),
+                QueueServiceGrpc.getQueueHeartbeatMethod(),
                 GroupServiceGrpc.getCommitOffsetsMethod(),
                 TransactionServiceGrpc.getCommitTransactionOffsetsMethod(),
                 TransactionServiceGrpc.getEndTransactionMethod());

@@ -15,6 +15,7 @@ import io.tidemark.server.api.Limit;
 import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.QueueServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +46,9 @@ final class RequestLimits implements ServerInterceptor {
     private static final int SMALL_BYTES = 4 << 10;
 
     private static final String PRODUCE = ProduceServiceGrpc.getProduceMethod().getFullMethodName();
-    private static final String FETCH = FetchServiceGrpc.getFetchMethod().getFullMethodName();
+    private static final Set<String> FETCHES = Set.of(
+            FetchServiceGrpc.getFetchMethod().getFullMethodName(),
+            QueueServiceGrpc.getQueueExchangeMethod().getFullMethodName());
     private static final Set<String> WITH_RECORDS = Set.of(
             PRODUCE,
             PlainServiceGrpc.getPublishMethod().getFullMethodName(),
@@ -132,7 +135,7 @@ final class RequestLimits implements ServerInterceptor {
                     : Math.min(maxMessageBytes, MAX_BYTES_WITHOUT_RECORDS);
             this.answered = call.getMethodDescriptor().getType().clientSendsOneMessage()
                     || method.equals(PRODUCE)
-                    || method.equals(FETCH);
+                    || FETCHES.contains(method);
         }
 
         InputStream admit(InputStream received) {

@@ -189,7 +189,8 @@ final class SecurityIT {
                     "DescribeGroupSettings",
                     "AlterGroupSettings",
                     "DescribeLag" -> "group: 'secret'";
-            case "Heartbeat" -> "group: 'secret' member_id: 'm'";
+            case "Heartbeat", "QueueHeartbeat" -> "group: 'secret' member_id: 'm'";
+            case "QueueExchange" -> "group: 'secret' member_id: 'm' fetch {}";
             case "FindTransactionCoordinator", "InitTransactions", "DescribeTransaction" ->
                 "transactional_id: 'secret'";
             case "EndTransaction", "CommitTransactionOffsets" -> "transactional_id: 'secret' producer {}";

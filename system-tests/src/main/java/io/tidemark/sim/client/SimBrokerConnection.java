@@ -7,6 +7,7 @@ import io.tidemark.client.net.FetchLane;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire;
+import io.tidemark.client.net.internal.QueueLane;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.sim.MessageKind;
@@ -16,6 +17,7 @@ import io.tidemark.sim.SimNetwork;
 import io.tidemark.sim.SimStream;
 import io.tidemark.sim.quota.ClientConnection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -44,6 +46,7 @@ final class SimBrokerConnection implements BrokerConnection {
     private final SimStream produces;
     private final ClientConnection produceConnection;
     private final Set<Lane> lanes = new LinkedHashSet<>();
+    private final List<QueueLane> queueLanes = new ArrayList<>();
     private boolean closed;
 
     SimBrokerConnection(
@@ -79,6 +82,16 @@ final class SimBrokerConnection implements BrokerConnection {
             lane.close();
         } else {
             lanes.add(lane);
+        }
+        return lane;
+    }
+
+    @Override
+    public QueueLane openQueue() {
+        QueueLane lane = ((QueueCalls) Objects.requireNonNull(groups, "the client is in no queue")).open(broker);
+        queueLanes.add(lane);
+        if (closed) {
+            lane.close();
         }
         return lane;
     }
@@ -141,6 +154,7 @@ final class SimBrokerConnection implements BrokerConnection {
         closed = true;
         produces.close();
         List.copyOf(lanes).forEach(Lane::close);
+        queueLanes.forEach(QueueLane::close);
     }
 
     /** @param answer told if the call is not made at all */

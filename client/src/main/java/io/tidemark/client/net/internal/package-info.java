@@ -1,2 +1,2 @@
-/** How a gRPC connection shows that a slow transfer moves. Brokers use it too, so that both ends agree. Not for applications. */
+/** How a gRPC connection shows that a slow transfer moves, and the calls of queues. Brokers use both too. Not for applications. */
 package io.tidemark.client.net.internal;

@@ -1,0 +1,42 @@
+package io.tidemark.client.queue.internal;
+
+import io.tidemark.client.net.internal.QueueWire;
+import io.tidemark.client.net.internal.QueueWire.AckType;
+import io.tidemark.client.net.internal.QueueWire.Partition;
+import io.tidemark.model.ErrorCode;
+import java.util.function.Consumer;
+
+/** A member's hold on one record, with which it acknowledges that delivery. It keeps none of the record's bytes. {@link Holds} changes it. */
+public final class Hold {
+    final Partition partition;
+    final long offset;
+
+    /** The number of the response that brought it. */
+    final long response;
+
+    /** When it was acquired, and later when it was acknowledged. */
+    long sinceNs;
+
+    /** RENEW until it is acknowledged. */
+    AckType type = AckType.RENEW;
+
+    int delayMs = QueueWire.QUEUE_DELAY;
+    Consumer<ErrorCode> callback = error -> {};
+
+    /** The number of the first attempt that had its acknowledgement; 0 before. */
+    long firstAttempt;
+
+    boolean isRenewable = true;
+
+    /** It was refused together with others, which may have been the cause. */
+    boolean isSuspect;
+
+    boolean isOver;
+
+    Hold(Partition partition, long offset, long response, long nowNs) {
+        this.partition = partition;
+        this.offset = offset;
+        this.response = response;
+        this.sinceNs = nowNs;
+    }
+}
