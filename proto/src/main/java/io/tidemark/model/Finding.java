@@ -80,6 +80,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** A broker is gone and has no replicas left, but was not removed. */
         BROKER_GONE,
         /** {@code broker.silence.timeout.ms} has no effect, since it is not below a broker's {@code broker.unresponsive.timeout.ms}. */
-        SILENCE_TIMEOUT_UNUSED
+        SILENCE_TIMEOUT_UNUSED,
+        /** A queue cannot copy the records that it has given up to its dead-letter topic. */
+        DEAD_LETTERS_STALLED
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.server.share.DeadLetterFeature;
 import io.tidemark.server.share.ShareFeature;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
@@ -100,9 +101,11 @@ public final class SimProcess {
                 metadata,
                 new Notes(),
                 new HealthChecks(environment.clock(), environment.registry()));
+        DeadLetterFeature deadLetters = new DeadLetterFeature(context);
         List<BrokerFeature> features = List.of(
                 new TierFeature(context),
-                new ShareFeature(context, source -> {}),
+                deadLetters,
+                new ShareFeature(context, deadLetters),
                 new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, started -> {}, this::onStartFailure);
     }

@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.share.DeadLetterFeature;
 import io.tidemark.server.share.ShareFeature;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.Files.LockHeldException;
@@ -59,9 +60,11 @@ public final class Broker {
         Transport transport = (epoch, controller) -> new GrpcTransport(host, epoch, controller);
         BrokerContext context =
                 new BrokerContext(config, runtime, thread, zooKeeper.access(), transport, metadata, telemetry, health);
+        DeadLetterFeature deadLetters = new DeadLetterFeature(context);
         List<BrokerFeature> features = List.of(
                 new TierFeature(context),
-                new ShareFeature(context, source -> {}),
+                deadLetters,
+                new ShareFeature(context, deadLetters),
                 new MirrorFeature(context, Optional.of(runtime.scheduler())),
                 new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, assembly::complete, assembly::completeExceptionally);

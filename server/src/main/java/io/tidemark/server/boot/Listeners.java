@@ -48,6 +48,7 @@ import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.mirror.MirrorApis;
 import io.tidemark.server.mirror.MirrorFeature;
 import io.tidemark.server.plain.PlainAccess;
+import io.tidemark.server.share.DeadLetterFeature;
 import io.tidemark.server.share.ShareFeature;
 import io.tidemark.server.tier.TierApi;
 import io.tidemark.server.tier.TierFeature;
@@ -106,6 +107,7 @@ final class Listeners {
         components.broker().health().add(host.security().verifiers());
         plainAccess = plainAccess(host, components.broker().identity().clusterId());
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
+        components.broker().feature(DeadLetterFeature.class).writeWith(new PublishedDeadLetters(publishes));
         plain = plainService(runtime, clients);
         groupMethods = new GroupMethods(api.groups(), api.metadata());
         SharePort shares = components.broker().feature(ShareFeature.class).api();

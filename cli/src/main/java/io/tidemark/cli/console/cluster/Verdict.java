@@ -158,6 +158,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case DELETIONS_WAITING, REPLICA_OUTDATED -> new Advice("Replica lacks deletions", "", "");
             case REPLICAS_DIFFER -> new Advice("Replicas differ", "", "");
             case OFFSET_BEYOND_END -> new Advice("Group's offset beyond the end", "", "");
+            case DEAD_LETTERS_STALLED -> new Advice("Dead letters stalled", "", "");
             case LOG_CORRUPT -> new Advice("Corrupt log", "", "");
             case AUTOPILOT_STUCK, AUTOPILOT_HELD -> new Advice("Autopilot cannot repair", "", "");
             case BROKER_GONE -> new Advice("Broker gone", "", "");
