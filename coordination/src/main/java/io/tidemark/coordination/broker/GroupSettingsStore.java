@@ -78,7 +78,7 @@ public final class GroupSettingsStore {
                 (error, message) -> callback.accept(new Outcome(error, message, new TreeMap<>())));
     }
 
-    private static Outcome apply(Request request, SetDraft<String, Map<String, String>> byGroup) {
+    private Outcome apply(Request request, SetDraft<String, Map<String, String>> byGroup) {
         Map<String, String> after =
                 request.change().appliedTo(byGroup.get(request.group()).orElseGet(TreeMap::new));
         Optional<String> objection = request.objection().apply(after);
@@ -89,8 +89,22 @@ public final class GroupSettingsStore {
             byGroup.remove(request.group());
         } else {
             byGroup.put(request.group(), after);
+            makeRoom(byGroup, request.group());
         }
         return new Outcome(ErrorCode.NONE, "", after);
+    }
+
+    /** An empty value only says that a setting was removed on purpose. Groups that have nothing else must not keep others out. */
+    private void makeRoom(SetDraft<String, Map<String, String>> byGroup, String added) {
+        if (byGroup.countBefore() >= MAX_GROUPS && byGroup.countAfter(group -> true) > MAX_GROUPS) {
+            lastRead.keySet().stream()
+                    .filter(group -> !group.equals(added))
+                    .filter(group -> byGroup.get(group)
+                            .filter(overrides -> overrides.values().stream().allMatch(String::isEmpty))
+                            .isPresent())
+                    .findFirst()
+                    .ifPresent(byGroup::remove);
+        }
     }
 
     private static Map<String, Map<String, String>> byGroup(

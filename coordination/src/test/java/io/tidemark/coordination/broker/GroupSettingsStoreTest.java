@@ -113,6 +113,12 @@ final class GroupSettingsStoreTest {
         assertThat(one.alter("g0", Map.of("k", "2"))).isEqualTo(ErrorCode.NONE);
         assertThat(one.alter("g0", Map.of(), "k")).isEqualTo(ErrorCode.NONE);
         assertThat(one.alter("new", Map.of("k", "1"))).isEqualTo(ErrorCode.NONE);
+
+        // The mark of a removed setting gives way.
+        one.alter("g1", Map.of("k", ""));
+        assertThat(two.known.get("g1")).containsEntry("k", "");
+        assertThat(one.alter("newer", Map.of("k", "1"))).isEqualTo(ErrorCode.NONE);
+        assertThat(two.known).hasSize(GroupSettingsStore.MAX_GROUPS).doesNotContainKey("g1");
     }
 
     @Test
