@@ -76,12 +76,17 @@ final class TestShard {
     }
 
     static GroupSettings settings(int maxMembers, Function<String, ConsumerTiming> timing) {
+        return settings(maxMembers, timing, group -> QueueSettings.DEFAULTS);
+    }
+
+    static GroupSettings settings(
+            int maxMembers, Function<String, ConsumerTiming> timing, Function<String, QueueSettings> queues) {
         return new GroupSettings(
                 1_000,
                 60_000,
                 DELAY,
                 timing,
-                group -> QueueSettings.DEFAULTS,
+                queues,
                 RETENTION,
                 5_000,
                 maxMembers,

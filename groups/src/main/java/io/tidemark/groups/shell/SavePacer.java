@@ -61,8 +61,11 @@ final class SavePacer {
             // It is removed only afterwards, so that it gets a response if the decision fails.
             Decision decision = decide.apply(held.element().save());
             long bytes = decision.records().stream().mapToLong(GroupRecord::size).sum();
-            uncommittedBytes += bytes;
-            writer.afterCommit(remove().group(), () -> onCommitted(bytes, onRoom));
+            String group = remove().group();
+            if (bytes > 0) {
+                uncommittedBytes += bytes;
+                writer.afterCommit(group, () -> onCommitted(bytes, onRoom));
+            }
         }
         while (!held.isEmpty() && held.element().untilMs() <= nowMs) {
             refuse(remove(), writer);

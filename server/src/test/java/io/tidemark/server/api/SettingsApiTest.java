@@ -63,6 +63,22 @@ final class SettingsApiTest {
     }
 
     @Test
+    void shouldStoreWhoNamesADeadLetterTopicOrEnablesCopiesAndShowItToNobody() throws Exception {
+        for (Map<String, String> set : List.of(
+                Map.of("errors.deadletterqueue.topic.name", "dlq.a"),
+                Map.of("errors.deadletterqueue.copy.record.enable", "true"))) {
+            List<GroupSettingsStore.Outcome> outcomes = new ArrayList<>();
+            SettingsChange change = new SettingsChange(new TreeMap<>(set), new TreeSet<>());
+
+            api.alterGroup(eve(Access.toGroup(Operation.ALTER_CONFIGS, "g")), "g", change, false, outcomes::add);
+            groups.adopt(Map.of("g", stored.remove(0).change().set()));
+
+            assertThat(groups.queue("g").choices().principal()).isEqualTo("eve");
+            assertThat(outcomes.get(0).overrides()).isEqualTo(set);
+        }
+    }
+
+    @Test
     void shouldAuditChangesAndFailuresButNoDryRun() throws Exception {
         List<String> lines = new ArrayList<>();
         AuditSink sink = (event, details) -> lines.add(event.action() + " " + event.resource() + " " + event.outcome());

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.groups.ConsumerTiming;
+import io.tidemark.groups.QueueSettings;
+import io.tidemark.groups.share.ShareSettings;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
 import io.tidemark.model.SettingsChange;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,6 +76,43 @@ final class GroupOverridesTest {
         assertThat(stock.timing("g")).isEqualTo(new ConsumerTiming(60_000, 5_000));
         assertThat(stock.describe("g")).extracting(ConfigEntry::value).startsWith("5000", "60000");
         assertThat(stock.timing("damaged")).isEqualTo(new ConsumerTiming(45_000, 5_000));
+    }
+
+    @Test
+    void shouldGiveAQueueItsOwnSettingsWithinTheBounds() {
+        stock.adopt(Map.of(
+                "g",
+                Map.of(
+                        "share.record.lock.duration.ms", "1",
+                        "share.delivery.count.limit", "3",
+                        "share.partition.max.record.locks", "500",
+                        "share.retry.backoff.ms", "10",
+                        "share.retry.backoff.max.ms", "20",
+                        "share.isolation.level", "read_committed",
+                        "share.renew.acknowledge.enable", "false",
+                        "share.session.timeout.ms", "50000")));
+
+        assertThat(stock.share("g")).isEqualTo(new ShareSettings(15_000, 3, 500, 10, 20, true, false));
+        assertThat(stock.queue("g").timing()).isEqualTo(new ConsumerTiming(50_000, 5_000));
+        assertThat(stock.share("h")).isEqualTo(ShareSettings.DEFAULTS);
+        assertThat(stock.queue("h")).isEqualTo(QueueSettings.DEFAULTS);
+    }
+
+    @Test
+    void shouldTellARemovedDeadLetterTopicFromAnAbsentOne() throws SettingRefusal {
+        String topic = "errors.deadletterqueue.topic.name";
+        SettingsChange unsetAll = new SettingsChange(new TreeMap<>(), new TreeSet<>(GroupOverrides.KEYS));
+        assertThat(stock.toStore("g", unsetAll, "ann").set()).isEmpty();
+
+        var named = stock.toStore("g", set(topic, "dlq.a"), "ann").appliedTo(Map.of());
+        for (SettingsChange removal : List.of(unsetAll, new SettingsChange(new TreeMap<>(), new TreeSet<>(List.of(topic))))) {
+            stock.adopt(Map.of("g", named));
+            stock.adopt(Map.of("g", stock.toStore("g", removal, "ann").appliedTo(named)));
+
+            assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, "", null, null));
+            assertThat(stock.groups()).isEmpty();
+            assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
+        }
     }
 
     /** KAFKA-17618. */
