@@ -4,6 +4,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,6 +40,11 @@ public final class ClusterLags {
     /** @param callback gets a lag for every position, once, on the loop, within {@link #TIMEOUT} */
     public void measure(List<Position> positions, Consumer<Map<Position, Lag>> callback) {
         loop.execute(() -> new Round(callback).start(positions));
+    }
+
+    /** Empty if this broker knows no such topic. */
+    public Optional<TopicId> topicId(String topic) {
+        return view.get().idOf(topic);
     }
 
     MirrorState mirror(TopicPartition partition) {

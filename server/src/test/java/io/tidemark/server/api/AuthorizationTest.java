@@ -313,6 +313,7 @@ final class AuthorizationTest {
             case "HealthApi.describe" -> () -> api.health().describe(caller);
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "LagApi.describe" -> () -> api.lag().describe(caller, "group", lag -> {});
+            case "LagApi.describeQueue" -> () -> api.lag().describeQueue(caller, "group", lag -> {});
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
             default -> settingsCall(operation);
         };

@@ -10,6 +10,8 @@ import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupState;
 import io.tidemark.groups.Response;
+import io.tidemark.groups.ShareResponse;
+import io.tidemark.groups.share.ShareState;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
@@ -20,7 +22,8 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.server.lag.ClusterLags;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.Position;
-import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.status.States;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,7 +38,8 @@ final class LagApiTest {
     private static final TopicId ID = new TopicId(1, 1);
 
     private final ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(new ManualClock()));
-    private final Caller caller = Caller.of(
+    private final MetadataCache metadata = new MetadataCache();
+    private Caller caller = Caller.of(
             new Principal("eve"),
             () -> new AclPolicy(
                     true,
@@ -70,7 +74,28 @@ final class LagApiTest {
 
         assertThat(describe(none, described).error()).isEqualTo(ErrorCode.NONE);
         assertThat(describe(none, new Response.Failed(GroupError.GROUP_ID_NOT_FOUND, "why")))
-                .isEqualTo(new LagApi.Described(ErrorCode.GROUP_ID_NOT_FOUND, "why", Map.of()));
+                .isEqualTo(new LagApi.Described(ErrorCode.GROUP_ID_NOT_FOUND, "why", Map.of(), List.of()));
+    }
+
+    @Test
+    void shouldShowWhereAQueueHasStartedInTopicsThatTheCallerMayDescribe() throws NotAuthorizedException {
+        metadata.apply(States.update(States.brokers(1), States.topic(States.partition(0, -1, 1, 1))), 1);
+        TopicPartition started = new TopicPartition("orders", 0);
+        Response[] responses = {
+            new Response.Fetched(new TreeMap<>()),
+            new ShareResponse.ShareDescription(GroupState.EMPTY, 1, new TreeMap<>()),
+            new ShareResponse.States(new TreeMap<>(Map.of(
+                    started,
+                    ShareState.startingAt(4),
+                    new TopicPartition("orders", 1),
+                    ShareState.startingAt(ShareState.UNSET))))
+        };
+
+        assertThat(describe(responses).queue()).isEmpty();
+        caller = Caller.ANONYMOUS;
+        assertThat(describe(responses).queue())
+                .map(each -> each.progress().position())
+                .containsExactly(new Position(started, States.TOPIC_ID, 4));
     }
 
     private static Offset offset(long offset) {
@@ -90,7 +115,7 @@ final class LagApiTest {
                     return null;
                 });
         List<LagApi.Described> results = new ArrayList<>();
-        new LagApi(coordinator, new ClusterLags(() -> ClusterView.EMPTY, null, loops.open("lag")))
+        new LagApi(coordinator, new ClusterLags(metadata::view, null, loops.open("lag")))
                 .describe(caller, "g", results::add);
         loops.runAll();
         assertThat(results).hasSize(1);
