@@ -15,8 +15,10 @@ import io.tidemark.client.net.Wire;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -87,10 +89,27 @@ public final class Cluster implements AutoCloseable {
     public void start() {
         List<Host> first =
                 plan.processes().stream().filter(host -> !spares.contains(host)).toList();
-        first.forEach(host -> server(host).release());
+        List<Host> later = new ArrayList<>(first);
+        if (plan.beside() != null) {
+            // A cluster gets the storage format of the broker that creates it, so the older version must come first.
+            later.removeIf(host -> host.role() != Host.Role.BROKER || Versions.beginsOnSecond(host.id()));
+            List<Host> early =
+                    first.stream().filter(host -> !later.contains(host)).toList();
+            early.forEach(host -> server(host).release());
+            awaitFormed(early, () -> members.stream().anyMatch(this::hasClusterId));
+        }
+        later.forEach(host -> server(host).release());
+        awaitFormed(first, this::isHealthy);
+    }
+
+    private boolean hasClusterId(Host broker) {
+        return Files.exists(testbed.disks().logDirectory(broker).resolve("meta.properties"));
+    }
+
+    private void awaitFormed(List<Host> started, BooleanSupplier condition) {
         BooleanSupplier formed = () -> {
-            first.forEach(this::requireRunning);
-            return isHealthy();
+            started.forEach(this::requireRunning);
+            return condition.getAsBoolean();
         };
         if (!await(formed, START_PATIENCE)) {
             throw new IllegalStateException("the cluster did not form within " + START_PATIENCE.toSeconds()

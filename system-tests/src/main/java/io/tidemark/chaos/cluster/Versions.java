@@ -10,10 +10,13 @@ final class Versions {
     private final Set<Integer> onSecond = new HashSet<>();
     private final Set<Integer> started = new HashSet<>();
 
-    /** The brokers with even ids begin on the second. */
     Versions(int brokers) {
         this.brokers = brokers;
-        IntStream.rangeClosed(1, brokers).filter(id -> id % 2 == 0).forEach(onSecond::add);
+        IntStream.rangeClosed(1, brokers).filter(Versions::beginsOnSecond).forEach(onSecond::add);
+    }
+
+    static boolean beginsOnSecond(int broker) {
+        return broker % 2 == 0;
     }
 
     /** Called once for each start. A restart changes the broker's version, unless no other broker has the one that it leaves. */
