@@ -75,7 +75,7 @@ final class ReleasedDataIT {
         assertThat(tidemark.execute("cluster", "upgrade-format", bootstrap).err())
                 .contains("not confirmed");
         assertThat(run("cluster", "upgrade-format", "--dry-run"))
-                .contains("would raise the storage format from 1 to 3");
+                .contains("would raise the storage format from 1 to 4");
         assertThat(run("cluster", "upgrade-format", "--to=2", "--dry-run")).contains("from 1 to 2");
         assertTieringIsRefused();
         assertRaisedFrom(1);
@@ -85,8 +85,8 @@ final class ReleasedDataIT {
 
         tidemark.run("dev", "stop", "--dir", cluster.toString());
         start(List.of());
-        assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":3,\"storageFormat\":3,\"changed\":false}");
-        assertWhole(3);
+        assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":4,\"storageFormat\":4,\"changed\":false}");
+        assertWhole(4);
         assertPlanApplies();
         tierAndEvict("plain");
         assertSameRecords("plain", RECORDS.get("plain"));
@@ -107,8 +107,8 @@ final class ReleasedDataIT {
         assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=2\n"));
 
         assertTieringIsRefused();
-        assertRaisedFrom(2);
-        assertWhole(3);
+        assertRaiseKeepsGroupsTransactionsAndUsers(2, KAFKA_SETTINGS);
+        assertWhole(4);
         List<String> uncommitted = ledger("read-uncommitted");
         List<String> committed = ledger("read-committed");
         tierAndEvict("ledger");
@@ -131,7 +131,43 @@ final class ReleasedDataIT {
         // then
         assertWhole(3);
         assertGroupsTransactionsAndUsers();
-        assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":3,\"storageFormat\":3,\"changed\":false}");
+        assertQuotasAndGroupSettings();
+        assertTierIsRead();
+        assertMirrorIsReadWithoutItsSource();
+        assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=3\n"));
+
+        assertRaiseKeepsGroupsTransactionsAndUsers(3, settings);
+        assertWhole(4);
+        assertQuotasAndGroupSettings();
+        assertMirrorIsReadWithoutItsSource();
+        // This version adds the other twenty records to the release's tier.
+        tierAndEvict("tiered");
+        assertSameRecords("tiered", 120);
+    }
+
+    /** The release's own output no longer applies, since the checks before the raise have continued its groups and transactions. */
+    private void assertRaiseKeepsGroupsTransactionsAndUsers(int format, List<String> settings) throws IOException {
+        List<JsonElement> offsets = offsetsOfGroups();
+        List<String> committed = ledger("read-committed");
+
+        assertRaisedFrom(format);
+        tidemark.run("dev", "stop", "--dir", cluster.toString());
+        start(settings);
+
+        assertThat(offsetsOfGroups()).isEqualTo(offsets);
+        assertThat(ledger("read-committed")).containsExactlyInAnyOrderElementsOf(committed);
+        assertSame("users.json", "user", "list");
+        assertSame("group-consumer.json", "group", "describe", "consumer");
+        assertSame("pay-1.json", "txn", "describe", "pay-1");
+    }
+
+    private List<JsonElement> offsetsOfGroups() {
+        return Stream.of("classic", "copier")
+                .map(group -> json("group", "describe", group).get("offsets"))
+                .toList();
+    }
+
+    private void assertQuotasAndGroupSettings() throws IOException {
         assertSame("quotas.json", "quota", "list");
         assertThat(run("config", "get", "group", "billing", "consumer.session.timeout.ms")
                         .strip())
@@ -139,8 +175,6 @@ final class ReleasedDataIT {
         assertThat(run("config", "get", "group", "billing", "consumer.heartbeat.interval.ms")
                         .strip())
                 .isEqualTo("10000");
-        assertTierIsReadAndContinues();
-        assertMirrorIsReadWithoutItsSource();
     }
 
     private String markerHost() throws IOException {
@@ -173,8 +207,8 @@ final class ReleasedDataIT {
         assertTransactionsContinue();
     }
 
-    /** The release has evicted the first hundred records. This version adds the other twenty to the same tier. */
-    private void assertTierIsReadAndContinues() throws IOException {
+    /** The release has evicted the first hundred records. */
+    private void assertTierIsRead() throws IOException {
         assertSameTopic("tiered");
         assertSameRecords("tiered", 120);
         JsonObject tier = json("tier", "status", "tiered")
@@ -182,8 +216,6 @@ final class ReleasedDataIT {
                 .get(0)
                 .getAsJsonObject();
         assertThat(tier.get("localStartOffset").getAsLong()).isEqualTo(100);
-        tierAndEvict("tiered");
-        assertSameRecords("tiered", 120);
     }
 
     private void assertMirrorIsReadWithoutItsSource() throws IOException {
@@ -242,9 +274,9 @@ final class ReleasedDataIT {
 
     private void assertRaisedFrom(int format) {
         assertThat(upgradeFormat())
-                .isEqualTo("{\"previousStorageFormat\":" + format + ",\"storageFormat\":3,\"changed\":true}");
+                .isEqualTo("{\"previousStorageFormat\":" + format + ",\"storageFormat\":4,\"changed\":true}");
         await().untilAsserted(
-                        () -> assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=3\n")));
+                        () -> assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=4\n")));
     }
 
     private CommandLine.Result unpackAndVerify(String archive) throws Exception {

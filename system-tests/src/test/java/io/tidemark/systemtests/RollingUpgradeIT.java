@@ -129,7 +129,7 @@ final class RollingUpgradeIT {
                 .contains("compact");
         assertThat(consume(released, "from-kafka")).isEqualTo(sorted(fromKafka));
         assertKafkaTopicSurvived(released, current);
-        assertRaisedFormatLocksOut(released, current);
+        assertRaisedFormatLocksOut(Release.FIRST, 1, current);
         assertThat(consume(current, "from-kafka")).isEqualTo(sorted(fromKafka));
         System.out.printf(
                 "%d records acknowledged and read by both consumers, and %d of Kafka's producer%n",
@@ -243,7 +243,8 @@ final class RollingUpgradeIT {
                 .contains(value));
     }
 
-    private void assertRaisedFormatLocksOut(CommandLine released, CommandLine current) throws Exception {
+    private void assertRaisedFormatLocksOut(Release release, int format, CommandLine current) throws Exception {
+        CommandLine released = new CommandLine(release.distribution(), directory);
         released.run("dev", "restart", "3", "--dir", cluster);
         current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
         CommandLine.Result refused = current.execute("cluster", "upgrade-format", "--yes", bootstrap);
@@ -252,27 +253,26 @@ final class RollingUpgradeIT {
 
         current.run("dev", "restart", "3", "--dir", cluster);
         current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
-        assertThat(current.run("cluster", "upgrade-format", "--yes", bootstrap)).contains("from 1 to 3");
+        assertThat(current.run("cluster", "upgrade-format", "--yes", bootstrap)).contains("from " + format + " to 4");
         Path meta = Path.of(cluster, "broker-3/data/meta.properties");
-        await().untilAsserted(() -> assertThat(meta).content().startsWith("version=3"));
+        await().untilAsserted(() -> assertThat(meta).content().startsWith("version=4"));
 
         current.run("dev", "kill", "3", "--dir", cluster);
-        assertThat(failedStart(configFile(3))).contains("meta.properties", "its version is 3");
+        assertThat(failedStart(release, configFile(3))).contains("meta.properties", "its version is 4");
         Path empty = Files.write(
                 directory.resolve("empty.properties"),
                 Files.readAllLines(configFile(3)).stream()
                         .map(line -> line.startsWith("log.dirs") ? "log.dirs=" + directory.resolve("empty") : line)
                         .toList());
-        assertThat(failedStart(empty)).contains("this cluster has storage format 3");
+        assertThat(failedStart(release, empty)).contains("this cluster has storage format 4");
         current.run("dev", "restart", "3", "--dir", cluster);
     }
 
     /** What a released broker prints before it exits. */
-    private String failedStart(Path config) throws Exception {
+    private String failedStart(Release release, Path config) throws Exception {
         Path out = Files.createTempFile(directory, "refused", ".out");
         Process broker = new ProcessBuilder(
-                        Release.FIRST
-                                .distribution()
+                        release.distribution()
                                 .resolve("bin/tidemark-server")
                                 .toString(),
                         "--config",

@@ -81,7 +81,7 @@ final class LogDirectoryFilesTest {
     @ValueSource(
             strings = {
                 "",
-                "version=4\ncluster.id=c\nbroker.id=1\ndirectory.id=d\n",
+                "version=" + (StorageFormat.LATEST + 1) + "\ncluster.id=c\nbroker.id=1\ndirectory.id=d\n",
                 "version=1\nbroker.id=1\ndirectory.id=d\n",
                 "version=1\ncluster.id=\nbroker.id=1\ndirectory.id=d\n",
                 "version=1\ncluster.id=c\nbroker.id=one\ndirectory.id=d\n",

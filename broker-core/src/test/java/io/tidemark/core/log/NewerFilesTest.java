@@ -10,6 +10,7 @@ import io.tidemark.core.checkpoint.StoredValue;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -190,16 +191,17 @@ final class NewerFilesTest {
         String rest = "\ncluster.id=c\nbroker.id=1\ndirectory.id=d\ntier=cold\n";
         MetaPropertiesFile meta = new MetaPropertiesFile(rig.io, LogRig.DIRECTORY);
 
-        for (int format = 1; format <= 3; format++) {
+        for (int format = 1; format <= StorageFormat.LATEST; format++) {
             write(file, ("version=" + format + rest).getBytes(UTF_8));
             assertThat(meta.read().value()).isPresent();
             assertThat(meta.format()).isEqualTo(format);
         }
 
-        write(file, ("version=4" + rest).getBytes(UTF_8));
+        int newer = StorageFormat.LATEST + 1;
+        write(file, ("version=" + newer + rest).getBytes(UTF_8));
         assertThat(meta.read())
                 .isInstanceOfSatisfying(
                         StoredValue.Damaged.class,
-                        damaged -> assertThat(damaged.reason()).contains("its version is 4"));
+                        damaged -> assertThat(damaged.reason()).contains("its version is " + newer));
     }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "upgrade-format",
         description = {
             "Raise the cluster's storage format.",
-            "Transactions need format 2, and topics of more than 1,000 partitions format 3.",
+            "Transactions need format 2, topics of more than 1,000 partitions format 3, and queues format 4.",
             "This cannot be undone: older brokers can no longer start. It is refused while a broker is too old, or "
                     + "one that holds replicas is down."
         },

@@ -9,6 +9,8 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.StorageFormat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers 1 to 3 hold replicas. All brokers begin with an older build. */
 final class FormatUpgradeTest {
@@ -62,21 +64,24 @@ final class FormatUpgradeTest {
         assertThat(answer(raise(2, Effect.APPLIED))).isEqualTo(new Answer.FormatUpgraded(1, 2));
     }
 
-    @Test
-    void shouldStopAtFormat2WhileABrokerOfTheSecondReleaseRunsAndExcludeItAfterwards() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldStopAtTheFormatOfAReleasedBrokerWhileItRunsAndExcludeItAfterwards(int format) {
         upgrade(1, 2);
-        BrokerRegistration second =
-                cluster.registration(3, 2, BrokerRegistration.PROVES_NOTHING).withMaxFormat(StorageFormat.TRANSACTIONS);
-        cluster.register(second);
+        BrokerRegistration released =
+                cluster.registration(3, 2, BrokerRegistration.PROVES_NOTHING).withMaxFormat(format);
+        cluster.register(released);
+        int next = format + 1;
 
-        assertThat(answer(raise(3, Effect.APPLIED)))
+        assertThat(answer(raise(next, Effect.APPLIED)))
                 .isEqualTo(new Answer.Refused(
-                        ErrorCode.POLICY_VIOLATION, "broker 3 does not support storage format 3: upgrade it"));
-        assertThat(answer(raise(2, Effect.APPLIED))).isEqualTo(new Answer.FormatUpgraded(1, 2));
-
+                        ErrorCode.POLICY_VIOLATION,
+                        "broker 3 does not support storage format " + next + ": upgrade it"));
+        assertThat(answer(raise(format, Effect.APPLIED))).isEqualTo(new Answer.FormatUpgraded(1, format));
         upgrade(3);
-        assertThat(answer(raise(3, Effect.APPLIED))).isEqualTo(new Answer.FormatUpgraded(2, 3));
-        assertThat(cluster.register(second).commands()).contains(new Command.Deregister(3));
+        assertThat(answer(raise(next, Effect.APPLIED))).isEqualTo(new Answer.FormatUpgraded(format, next));
+
+        assertThat(cluster.register(released).commands()).contains(new Command.Deregister(3));
     }
 
     @Test
@@ -85,7 +90,7 @@ final class FormatUpgradeTest {
         int writes = cluster.writeCount();
 
         assertThat(answer(raise(2, Effect.SAID))).isEqualTo(new Answer.FormatUpgraded(1, 2));
-        assertThat(answer(raise(4, Effect.APPLIED))).isInstanceOf(Answer.Refused.class);
+        assertThat(answer(raise(StorageFormat.LATEST + 1, Effect.APPLIED))).isInstanceOf(Answer.Refused.class);
         assertThat(cluster.writeCount()).isEqualTo(writes);
 
         assertThat(answer(raise(2, Effect.APPLIED))).isEqualTo(new Answer.FormatUpgraded(1, 2));

@@ -197,7 +197,7 @@ final class ConfirmationIT extends CommandsIT {
 
     /** While all brokers are up; the rows of transactions need it. */
     private void raiseFormat() {
-        assertThat(ok("cluster upgrade-format --yes")).contains("from 1 to 3");
+        assertThat(ok("cluster upgrade-format --yes")).contains("from 1 to 4");
     }
 
     private void createLink() {

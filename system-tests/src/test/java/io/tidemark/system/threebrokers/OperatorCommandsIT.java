@@ -81,7 +81,7 @@ final class OperatorCommandsIT extends CommandsIT {
         "topic trim offline -p 0 --to 0 --dry-run --timeout 1, 1, has no live leader",
         "user delete nobody --dry-run, 1, does not exist",
         "cluster controller resign --dry-run --read-only, 0, would resign",
-        "cluster upgrade-format, 0, the storage format is already 3",
+        "cluster upgrade-format, 0, the storage format is already 4",
         "topic delete kept --yes --confirm-name other, 4, not confirmed",
         "partition elect unclean offline --yes, 4, --yes is not enough",
         "partition elect unclean kept, 0, 1 of 1 partitions need no election",
