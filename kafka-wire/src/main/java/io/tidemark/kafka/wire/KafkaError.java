@@ -105,8 +105,12 @@ public enum KafkaError {
     MISMATCHED_ENDPOINT_TYPE(114),
     UNSUPPORTED_ENDPOINT_TYPE(115),
     TRANSACTION_ABORTABLE(120),
+    INVALID_RECORD_STATE(121),
+    SHARE_SESSION_NOT_FOUND(122),
+    INVALID_SHARE_SESSION_EPOCH(123),
     INVALID_REGULAR_EXPRESSION(128),
-    REBOOTSTRAP_REQUIRED(129);
+    REBOOTSTRAP_REQUIRED(129),
+    SHARE_SESSION_LIMIT_REACHED(133);
 
     private static final Map<Integer, KafkaError> BY_CODE =
             Stream.of(values()).collect(Collectors.toMap(KafkaError::code, error -> error));

@@ -2,6 +2,7 @@ package io.tidemark.kafka.wire;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +33,24 @@ public final class WireReader {
     private final String kind;
     private int elementsLeft;
     private long heapBytesLeft;
+
+    private static final class Int8s extends AbstractList<Integer> {
+        private final byte[] values;
+
+        Int8s(byte[] values) {
+            this.values = values;
+        }
+
+        @Override
+        public Integer get(int index) {
+            return (int) values[index];
+        }
+
+        @Override
+        public int size() {
+            return values.length;
+        }
+    }
 
     /** For a request. */
     WireReader(ByteBuffer frame, int version, boolean flexible) {
@@ -117,6 +136,11 @@ public final class WireReader {
         byte[] bytes = new byte[slice.remaining()];
         slice.get(bytes);
         return bytes;
+    }
+
+    /** Reads an array of bytes as numbers. They take one byte of heap each, so they do not count towards {@link #MAX_ELEMENTS}. */
+    public List<Integer> int8s() {
+        return new Int8s(bytes());
     }
 
     /** Returns a slice of the frame. */

@@ -49,7 +49,9 @@ final class CodecTest {
                         DescribeUserScramCredentials 0-0, AlterUserScramCredentials 0-0, \
                         OffsetCommit 2-10, OffsetFetch 1-10, JoinGroup 0-9, SyncGroup 0-5, Heartbeat 0-4, \
                         LeaveGroup 0-5, DescribeGroups 0-6, ListGroups 0-5, DeleteGroups 0-2, OffsetDelete 0-0, \
-                        ConsumerGroupHeartbeat 0-1, ConsumerGroupDescribe 0-1, AddPartitionsToTxn 0-3, \
+                        ConsumerGroupHeartbeat 0-1, ConsumerGroupDescribe 0-1, ShareGroupHeartbeat 1-1, \
+                        ShareGroupDescribe 1-1, ShareFetch 1-2, ShareAcknowledge 1-2, DescribeShareGroupOffsets 0-1, \
+                        AlterShareGroupOffsets 0-0, DeleteShareGroupOffsets 0-0, AddPartitionsToTxn 0-3, \
                         AddOffsetsToTxn 0-4, EndTxn 0-5, TxnOffsetCommit 0-6, WriteTxnMarkers 1-1, \
                         DescribeProducers 0-0, DescribeTransactions 0-0, ListTransactions 0-2""");
     }

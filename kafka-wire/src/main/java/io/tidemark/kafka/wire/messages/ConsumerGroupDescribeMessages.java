@@ -124,11 +124,11 @@ public final class ConsumerGroupDescribeMessages {
 
     /** A member's current or target partitions. */
     public record Assignment(List<TopicPartitions> topicPartitions) {
-        private void write(WireWriter out) {
+        void write(WireWriter out) {
             out.structs(topicPartitions, TopicPartitions::write);
         }
 
-        private static Assignment read(WireReader in) {
+        static Assignment read(WireReader in) {
             return new Assignment(in.structs(TopicPartitions::read));
         }
     }

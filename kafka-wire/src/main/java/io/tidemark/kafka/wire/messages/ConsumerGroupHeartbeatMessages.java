@@ -78,7 +78,7 @@ public final class ConsumerGroupHeartbeatMessages {
 
     /** All partitions that the member may use now. */
     public record Assignment(List<TopicPartitions> topicPartitions) {
-        private void write(WireWriter out) {
+        void write(WireWriter out) {
             out.structs(topicPartitions, TopicPartitions::write);
         }
     }
