@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param drained the ids of drained brokers
  * @param format the cluster's storage format
  * @param kafkaListener the caller's
+ * @param isFenced whether a live broker is unresponsive and leads nothing; never the one that responds
  */
 public record ClusterMetadata(
         String clusterId,
@@ -30,7 +32,8 @@ public record ClusterMetadata(
         Set<Integer> drained,
         List<Topic> topics,
         int format,
-        KafkaListenerId kafkaListener) {
+        KafkaListenerId kafkaListener,
+        IntPredicate isFenced) {
     /** Where the caller reaches that broker with Kafka's protocol; empty if it is not live, or lacks the caller's listener. */
     public Optional<Endpoint> kafkaAddress(int id) {
         return Optional.ofNullable(brokers.get(id)).flatMap(kafkaListener::addressOf);

@@ -10,9 +10,11 @@ import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.LinkedNames;
 import io.tidemark.wire.v1.DescribeConfigsResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,17 @@ public final class MetadataApi {
     private final int brokerId;
     private final Map<String, String> file;
     private final FileComparisons comparisons;
+    private final FencedBrokers fenced;
     private volatile LinkedNames linkedNames = LinkedNames.NONE;
 
     /** The settings of a topic or broker; none if there is an error. */
     public record Configs(ErrorCode error, String message, List<ConfigEntry> entries) {}
+
+    /** For a broker that finds no other unresponsive. */
+    public MetadataApi(
+            Supplier<ClusterView> views, String clusterId, int brokerId, Map<String, String> file, FileComparisons comparisons) {
+        this(views, clusterId, brokerId, file, comparisons, Collections::emptySet);
+    }
 
     /** @param file the settings that this broker was started with */
     public MetadataApi(
@@ -35,7 +44,9 @@ public final class MetadataApi {
             String clusterId,
             int brokerId,
             Map<String, String> file,
-            FileComparisons comparisons) {
+            FileComparisons comparisons,
+            Supplier<Set<Integer>> unresponsive) {
+        this.fenced = new FencedBrokers(unresponsive);
         this.views = views;
         this.clusterId = clusterId;
         this.brokerId = brokerId;
@@ -64,7 +75,8 @@ public final class MetadataApi {
                 view.policy().drained(),
                 topics(caller, view, selection).toList(),
                 view.format(),
-                caller.kafkaListener());
+                caller.kafkaListener(),
+                id -> id != brokerId && fenced.isFenced(view, id));
     }
 
     /** The link that may still create a mirror of that name. Needs CREATE on the topic. */

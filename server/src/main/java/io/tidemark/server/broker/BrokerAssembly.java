@@ -238,6 +238,10 @@ public final class BrokerAssembly {
         return readiness;
     }
 
+    HealthWatchdog watchdog() {
+        return watchdog;
+    }
+
     public LogDirectories logs() {
         return logs.directories();
     }

@@ -13,8 +13,10 @@ import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.metadata.LedReplicas;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Runs the stall watchdog and the cluster's health monitor, and shows their findings in readiness and metrics. */
 public final class HealthWatchdog {
@@ -23,13 +25,13 @@ public final class HealthWatchdog {
     private final BrokerConfig config;
     private final BrokerEnvironment environment;
     private final BrokerReadiness readiness;
-    private volatile int unresponsiveBrokers;
+    private volatile Set<Integer> unresponsiveBrokers = Collections.emptySet();
 
     HealthWatchdog(BrokerContext context, BrokerReadiness readiness) {
         this.config = context.config();
         this.environment = context.environment();
         this.readiness = readiness;
-        Gauge.builder("tidemark.unresponsive.brokers", () -> unresponsiveBrokers)
+        Gauge.builder("tidemark.unresponsive.brokers", () -> unresponsiveBrokers.size())
                 .description("registered brokers that cannot serve, as this broker sees the cluster")
                 .register(environment.registry());
         Gauge.builder("tidemark.stalled", () -> environment.watchdog().stall().isPresent() ? 1 : 0)
@@ -54,6 +56,11 @@ public final class HealthWatchdog {
                 : loop.startsWith(DiskIo.SLOW_LOOPS) && loop.contains("-appends-");
     }
 
+    /** As this broker sees the cluster. Thread-safe. */
+    Set<Integer> unresponsiveBrokers() {
+        return unresponsiveBrokers;
+    }
+
     /** Returns the task that stops it. Starts nothing if {@code broker.unresponsive.timeout.ms} is zero. */
     Runnable start(ControllerLoop controller, Pinger pinger, ReplicationAssembly replicas) {
         Duration timeout = environment.unresponsiveTimeout();
@@ -67,7 +74,7 @@ public final class HealthWatchdog {
         controller.monitorFollowers(replicas.replicas().followerTimings());
         controller.monitorHealth(new HealthMonitor.Setup(
                 timeout, pinger, watchdog, new LedReplicas(replicas, stepDowns), reasons -> {
-                    unresponsiveBrokers = reasons.size();
+                    unresponsiveBrokers = reasons.keySet();
                     readiness.unresponsive(Optional.ofNullable(reasons.get(config.brokerId())));
                 }));
         return () -> {

@@ -127,7 +127,8 @@ public final class RequestLayer {
                 broker.identity().clusterId(),
                 context.config().brokerId(),
                 context.config().texts(),
-                new FileComparisons(ports.configFile(), environment.configFileReader()));
+                new FileComparisons(ports.configFile(), environment.configFileReader()),
+                broker.watchdog()::unresponsiveBrokers);
     }
 
     private AdminApi adminApi(RequestPorts ports) {

@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Serves Metadata. To Kafka's clients, a broker that lacks their listener is offline. */
+/** Serves Metadata. To Kafka's clients, a broker that lacks their listener is offline, and so is a fenced one. */
 final class KafkaMetadata {
     /** Kafka's own topics need special settings, so they are never created automatically. */
     static final Set<String> INTERNAL_TOPICS =
@@ -147,8 +147,8 @@ final class KafkaMetadata {
     /** Those that Kafka's clients can reach. */
     static SortedMap<Integer, NodeEndpoint> brokers(ClusterMetadata cluster) {
         SortedMap<Integer, NodeEndpoint> brokers = new TreeMap<>();
-        cluster.brokers()
-                .keySet()
+        cluster.brokers().keySet().stream()
+                .filter(id -> !cluster.isFenced().test(id))
                 .forEach(id -> Leaders.endpoint(cluster, id).ifPresent(node -> brokers.put(id, node)));
         return brokers;
     }

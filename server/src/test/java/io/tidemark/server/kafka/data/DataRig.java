@@ -25,6 +25,7 @@ import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.Principal;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -64,6 +65,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -109,6 +111,9 @@ final class DataRig {
     Caller caller = Caller.ANONYMOUS;
     ConnectionState connection = new ConnectionState();
     int controller = 2;
+    int format = StorageFormat.FIRST;
+    Set<Integer> unresponsive = Set.of();
+    Set<Integer> leaders = Set.of(1, 2, 3);
     int policyReads;
     MirrorState mirror = MirrorState.NONE;
     final SortedMap<String, MirrorLink> links = new TreeMap<>();
@@ -141,7 +146,7 @@ final class DataRig {
                         (partition, id, which, epoch) -> ends.lookup(partition, id, which, epoch),
                         (questions, wanted, done) -> times.search(questions, wanted, done),
                         (partition, epoch, current) -> epochs.endOf(partition, epoch, current)),
-                new MetadataApi(this::view, "cluster", 1, Map.of(), null),
+                new MetadataApi(this::view, "cluster", 1, Map.of(), null, () -> unresponsive),
                 new AdminApi(
                         toController,
                         (request, validateOnly, timeout, done) -> unexpected(),
@@ -213,7 +218,7 @@ final class DataRig {
                     new PartitionState(
                                     ID,
                                     new TopicPartition("t", index),
-                                    index == 3 ? -1 : index + 1,
+                                    leaders.contains(index + 1) ? index + 1 : -1,
                                     EPOCH,
                                     0,
                                     List.of(1, 2, 3, 4),
@@ -231,7 +236,7 @@ final class DataRig {
                 new TreeMap<>(Map.of("t", new TopicState("t", ID, new TreeMap<>(), partitions))),
                 BrokerPolicy.NONE);
         return new ClusterView(
-                controller, 1, brokers, view.topics(), view.policy(), view.topicNames(), view.format(), links);
+                controller, 1, brokers, view.topics(), view.policy(), view.topicNames(), format, links);
     }
 
     private static <T> T unexpected() {

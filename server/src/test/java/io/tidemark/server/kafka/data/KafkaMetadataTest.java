@@ -18,8 +18,10 @@ import io.tidemark.model.BrokerStatus.State;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.MirrorState;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.mirror.MirrorLink;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +49,32 @@ final class KafkaMetadataTest {
         rig.controller = 3;
         assertThat(send(13, named(false)).controllerId()).isEqualTo(1);
         assertThat(describeCluster(1).controllerId()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldLeaveOutAnotherBrokerWhileItIsUnresponsiveAndLeadsNothing() {
+        rig.format = StorageFormat.QUEUES;
+        rig.unresponsive = Set.of(1, 2);
+        assertThat(send(13, named(false)).brokers()).as("it leads a topic that was not asked for").hasSize(2);
+
+        rig.leaders = Set.of();
+        Response response = send(13, named(false, "t"));
+        assertThat(response.brokers()).extracting(Broker::nodeId).containsExactly(1);
+        assertThat(response.controllerId()).isEqualTo(1);
+        assertThat(response.topics().get(0).partitions().get(0).offlineReplicas()).contains(2);
+        assertThat(describeCluster(1).brokers()).hasSize(1);
+
+        rig.unresponsive = Set.of();
+        assertThat(send(13, named(false)).brokers()).hasSize(2);
+    }
+
+    @Test
+    void shouldListAnUnresponsiveBrokerInAClusterThatCannotHaveQueues() {
+        rig.format = StorageFormat.QUEUES - 1;
+        rig.unresponsive = Set.of(2);
+        rig.leaders = Set.of();
+
+        assertThat(send(13, named(false)).brokers()).hasSize(2);
     }
 
     @Test
