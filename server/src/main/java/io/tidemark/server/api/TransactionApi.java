@@ -51,11 +51,6 @@ public final class TransactionApi {
         this.view = view;
     }
 
-    /** Whether the cluster's format allows transactions, as far as this broker knows. */
-    public boolean isEnabled() {
-        return TxnFormat.refusal(view.get()).isEmpty();
-    }
-
     /** Gives {@link TxnResponse.Located}. Needs DESCRIBE on the id. */
     public void find(Caller caller, String id, Consumer<TxnResponse> callback) {
         refusal(caller, Operation.DESCRIBE, id)

@@ -26,10 +26,12 @@ import io.tidemark.server.kafka.data.ConsumerSessions;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.groups.GroupRoutes;
 import io.tidemark.server.kafka.quotas.QuotaRoutes;
+import io.tidemark.server.kafka.share.ShareRoutes;
 import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.Refusals;
+import io.tidemark.server.share.ShareFeature;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +104,8 @@ final class KafkaEndpoint {
                 config.kafka().autoCreateTopics(),
                 components.broker().missingTopics()::isReserved));
         routes.addAll(GroupRoutes.routes(api, runtime.clock()));
+        routes.addAll(ShareRoutes.routes(
+                components.broker().feature(ShareFeature.class).api(), api.metadata(), runtime.scheduler()));
         routes.addAll(TxnRoutes.routes(api, runtime.scheduler(), runtime.clock()));
         routes.addAll(UserRoutes.routes(api.users()));
         routes.addAll(QuotaRoutes.routes(api.quotas()));
@@ -129,7 +133,7 @@ final class KafkaEndpoint {
         Routes routes = new Routes(
                 routes(requests),
                 new BrokerIdentity(components.broker().identity().clusterId(), config.brokerId()),
-                api.transactions()::isEnabled,
+                () -> components.broker().metadata().view().format(),
                 components.broker().metadata()::pendingPush);
         ClientWarnings warnings = new ClientWarnings(LOG::warn, runtime.clock());
         Counter sentFromFiles = Counter.builder("tidemark.kafka.sendfile")

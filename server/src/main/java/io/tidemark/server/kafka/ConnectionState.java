@@ -24,9 +24,19 @@ public final class ConnectionState {
         return kept;
     }
 
-    /** The connection's one object of that type, which needs no closing. Callable on any thread. */
+    /** The connection's one object of that type. If that is {@link Cancellable}, {@link #close} cancels it. Callable on any thread. */
     public <T> T attachment(Class<T> type, Supplier<T> first) {
         return type.cast(attachments.computeIfAbsent(type, absent -> first.get()));
+    }
+
+    /** The connection has closed. */
+    public void close() {
+        replace(null);
+        for (Object attachment : attachments.values()) {
+            if (attachment instanceof Cancellable open) {
+                open.cancel();
+            }
+        }
     }
 
     /** Cancels what was kept before. The connection does so too when it closes. */

@@ -122,7 +122,7 @@ final class KafkaConnection {
         transport.close();
         slots.forEach(Slot::abandon);
         slots.clear();
-        state.replace(null);
+        state.close();
     }
 
     void abort(Reason reason, String detail, @Nullable Throwable cause) {

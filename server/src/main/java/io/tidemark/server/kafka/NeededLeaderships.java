@@ -6,6 +6,7 @@ import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.kafka.wire.messages.ShareFetchMessages;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
 import io.tidemark.server.metadata.PendingPush;
@@ -42,6 +43,12 @@ public interface NeededLeaderships<Q> {
                 .anyMatch(topic -> topic.partitions().stream()
                         .anyMatch(each -> push.takesOver(topic.topic(), each.partition())
                                 || push.takesOver(TopicId.of(topic.topicId()), each.partition())));
+    }
+
+    static NeededLeaderships<ShareFetchMessages.Request> ofShareFetch() {
+        return (push, request) -> request.topics().stream()
+                .anyMatch(topic -> topic.partitions().stream()
+                        .anyMatch(each -> push.takesOver(TopicId.of(topic.topicId()), each.partitionIndex())));
     }
 
     static NeededLeaderships<ListOffsetsMessages.Request> ofListOffsets() {

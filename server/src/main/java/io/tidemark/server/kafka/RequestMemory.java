@@ -1,6 +1,9 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.kafka.wire.messages.ShareAcknowledgeMessages;
+import io.tidemark.kafka.wire.messages.ShareFetchMessages;
 import io.tidemark.runtime.Clock;
 import io.tidemark.server.api.Limit;
 import io.tidemark.server.kafka.Disconnects.Reason;
@@ -33,7 +36,10 @@ final class RequestMemory {
             }
             return 1_024 + 256 * entries;
         }
-        return 1_024 + 8L * frameBytes;
+        // Each byte of these can become an acknowledged range.
+        boolean acknowledges =
+                request instanceof ShareFetchMessages.Request || request instanceof ShareAcknowledgeMessages.Request;
+        return 1_024 + 8L * frameBytes + (acknowledges ? 40L * Math.min(frameBytes, WireReader.MAX_ELEMENTS) : 0);
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public final class Routes {
     public Routes(
             List<Route<?, ?>> routes,
             BrokerIdentity self,
-            BooleanSupplier hasTransactions,
+            IntSupplier storageFormat,
             Supplier<PendingPush> pushes) {
         this.pushes = pushes;
         for (Route<?, ?> route : routes) {
@@ -51,7 +51,7 @@ public final class Routes {
                         (request, exchange) -> self.respond(
                                 request,
                                 exchange,
-                                Features.response(advertised, exchange.version(), hasTransactions.getAsBoolean()))));
+                                Features.response(advertised, exchange.version(), storageFormat.getAsInt()))));
     }
 
     /** What ApiVersions lists, by key. */

@@ -129,7 +129,6 @@ final class AuthorizationTest {
                                 "GroupApi.newToken",
                                 "GroupApi.list",
                                 "ProduceApi.onUnknownTopicId",
-                                "TransactionApi.isEnabled",
                                 "TransactionApi.list")
                         .contains(name));
     }

@@ -223,13 +223,11 @@ final class TransactionApiTest {
     @Test
     void shouldRefuseOnlyTheStartOfAProducerBelowFormat2() {
         allow(WRITE_ID);
-        assertThat(api.isEnabled()).isTrue();
         view = view(StorageFormat.FIRST);
         List<TxnResponse> responses = new ArrayList<>();
 
         api.call(caller, INIT, responses::add);
 
-        assertThat(api.isEnabled()).isFalse();
         assertThat(responses.get(0)).asString().contains("FORMAT_TOO_OLD", "tidemark cluster upgrade-format");
         assertThat(error(END)).isEqualTo(NONE);
         view = ClusterView.EMPTY;

@@ -18,6 +18,7 @@ import io.tidemark.model.ClientQuota;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.QuotaEntity;
 import io.tidemark.model.QuotaKey;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
@@ -523,7 +524,7 @@ final class KafkaConnectionTest {
     @Test
     void shouldAdvertiseTheSecondVersionOfTransactionsOnceTheClusterHasThem() {
         FakeClient client = connect().send(Frames.of(18, 3, 1, new byte[] {0, 1, 1, 0}));
-        rig.hasTransactions = true;
+        rig.format = StorageFormat.TRANSACTIONS;
         client.send(Frames.of(18, 3, 2, new byte[] {0, 1, 1, 0}));
 
         assertThat(client.responses)

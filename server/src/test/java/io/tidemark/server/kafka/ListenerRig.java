@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Principal;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.ClientWarnings;
@@ -73,12 +74,12 @@ final class ListenerRig {
     final List<String> warnings = new CopyOnWriteArrayList<>();
     volatile boolean ready = true;
     volatile boolean storageFailed;
-    volatile boolean hasTransactions;
+    volatile int format = StorageFormat.FIRST;
     volatile PendingPush push = PendingPush.NONE;
 
     KafkaContext context(List<Route<?, ?>> routes) {
         return new KafkaContext(
-                new Routes(routes, new BrokerIdentity("cluster", 1), () -> hasTransactions, () -> push),
+                new Routes(routes, new BrokerIdentity("cluster", 1), () -> format, () -> push),
                 new KafkaLimits(MAX_PRODUCE_BYTES, MAX_IDLE, budget, slowFrames, shared),
                 new RequestMeters(registry, clock),
                 sentFromFiles::addAndGet,

@@ -10,6 +10,8 @@ import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.kafka.wire.messages.ShareAcknowledgeMessages;
+import io.tidemark.kafka.wire.messages.ShareFetchMessages;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicNames;
@@ -87,7 +89,9 @@ final class NeededLeadershipsTest {
         var listed = new ListOffsetsMessages.Topic(topic, List.of(new ListOffsetsMessages.Partition(index, -1, -1)));
         var ended = new OffsetForLeaderEpochMessages.Topic(
                 topic, List.of(new OffsetForLeaderEpochMessages.Partition(index, -1, 0)));
+        var shared = new ShareAcknowledgeMessages.Topic(id, List.of(new ShareAcknowledgeMessages.Partition(index, List.of())));
         return List.of(
+                needs(ShareFetchMessages.API, new ShareFetchMessages.Request("g", "m", 0, 0, 0, 0, 0, 0, 0, false, List.of(shared), List.of())),
                 needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(produced))),
                 needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(producedById))),
                 needs(FetchMessages.API, fetch(topic, new UUID(0, 0), index)),

@@ -6,6 +6,7 @@ import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.groups.GroupRoutes;
 import io.tidemark.server.kafka.quotas.QuotaRoutes;
+import io.tidemark.server.kafka.share.ShareRoutes;
 import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.kafka.users.UserRoutes;
 import java.util.List;
@@ -19,6 +20,7 @@ final class RealRoutes {
     static final List<Route<?, ?>> ALL = Stream.of(
                     DataRoutes.routes(NO_API, null, null, null, false, null),
                     GroupRoutes.routes(NO_API, null),
+                    ShareRoutes.routes(null, null, null),
                     TxnRoutes.routes(NO_API, null, null),
                     UserRoutes.routes(null),
                     QuotaRoutes.routes(null),

@@ -4,18 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.messages.Apis;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.server.metadata.PendingPush;
 import io.tidemark.server.quota.Throttle.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RoutesTest {
-    private final Routes routes = new Routes(RealRoutes.ALL, null, () -> true, () -> PendingPush.NONE);
+    private final Routes routes = new Routes(RealRoutes.ALL, null, () -> StorageFormat.LATEST, () -> PendingPush.NONE);
 
     @Test
     void shouldThrottleEachApiByItsKind() {
         assertThat(apisOf(Kind.PRODUCE)).containsExactlyInAnyOrder("Produce");
-        assertThat(apisOf(Kind.FETCH)).containsExactlyInAnyOrder("Fetch");
+        assertThat(apisOf(Kind.FETCH)).containsExactlyInAnyOrder("Fetch", "ShareFetch");
         assertThat(apisOf(Kind.PARTITION_CHANGE))
                 .containsExactlyInAnyOrder("CreateTopics", "CreatePartitions", "DeleteTopics");
         assertThat(apisOf(Kind.COORDINATION))
@@ -25,6 +26,8 @@ final class RoutesTest {
                         "Heartbeat",
                         "LeaveGroup",
                         "ConsumerGroupHeartbeat",
+                        "ShareGroupHeartbeat",
+                        "ShareAcknowledge",
                         "OffsetCommit",
                         "AddOffsetsToTxn",
                         "TxnOffsetCommit",

@@ -25,7 +25,7 @@ public final class Leaders {
     private final Caller caller;
     private final Map<Integer, NodeEndpoint> hinted = new TreeMap<>();
 
-    Leaders(MetadataApi metadata, Caller caller) {
+    public Leaders(MetadataApi metadata, Caller caller) {
         this.metadata = metadata;
         this.caller = caller;
     }
@@ -61,8 +61,7 @@ public final class Leaders {
     }
 
     /** The leader that the client should use after this error (KIP-951), if one is known that it can reach. */
-    @Nullable
-    LeaderIdAndEpoch hint(TopicPartition partition, KafkaError error) {
+    public @Nullable LeaderIdAndEpoch hint(TopicPartition partition, KafkaError error) {
         if (error != KafkaError.NOT_LEADER_OR_FOLLOWER && error != KafkaError.FENCED_LEADER_EPOCH) {
             return null;
         }
@@ -82,7 +81,7 @@ public final class Leaders {
     }
 
     /** The addresses of the leaders that {@link #hint} has named. */
-    List<NodeEndpoint> endpoints() {
+    public List<NodeEndpoint> endpoints() {
         return List.copyOf(hinted.values());
     }
 

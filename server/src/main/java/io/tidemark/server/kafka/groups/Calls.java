@@ -22,6 +22,7 @@ final class Calls {
     private static final Set<GroupError> LOGGED = EnumSet.of(
             GroupError.UNKNOWN_SERVER_ERROR,
             GroupError.INVALID_REQUEST,
+            GroupError.UNSUPPORTED_VERSION,
             GroupError.INVALID_GROUP_ID,
             GroupError.INVALID_SESSION_TIMEOUT,
             GroupError.INVALID_COMMIT_OFFSET_SIZE,

@@ -14,14 +14,10 @@ import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages.TopicPartitions;
 import io.tidemark.model.TopicId;
 import io.tidemark.server.api.Caller;
-import io.tidemark.server.api.ClusterMetadata;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.MetadataApi;
-import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.kafka.Exchange;
 import io.tidemark.server.kafka.data.AuthorizedOperations;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -101,20 +97,13 @@ final class ConsumerMembers {
                     0,
                     null);
         }
-        SortedSet<PartitionId> partitions = assigned.assignment();
         return new ConsumerGroupHeartbeatMessages.Response(
                 KafkaError.NONE,
                 null,
                 assigned.memberId(),
                 assigned.epoch(),
                 assigned.heartbeatIntervalMs(),
-                partitions == null
-                        ? null
-                        : new ConsumerGroupHeartbeatMessages.Assignment(
-                                PartitionId.byTopic(partitions).entrySet().stream()
-                                        .map(each -> new TopicPartitions(
-                                                each.getKey().toUuid(), List.copyOf(each.getValue())))
-                                        .toList()));
+                Assignments.byId(assigned.assignment()));
     }
 
     void describe(
@@ -134,7 +123,7 @@ final class ConsumerMembers {
     private static Group notDescribed(Exchange<?> exchange, String id, Response response) {
         Response.Failed failed = response instanceof Response.Failed refusal
                 ? refusal
-                : new Response.Failed(GroupError.GROUP_ID_NOT_FOUND, "the group uses the classic protocol");
+                : new Response.Failed(GroupError.GROUP_ID_NOT_FOUND, "the group does not use the consumer protocol");
         return new Group(
                 Codes.error(ConsumerGroupDescribeMessages.API, exchange, failed),
                 failed.message(),
@@ -172,23 +161,8 @@ final class ConsumerMembers {
                 Codes.host(member.client()),
                 List.copyOf(member.subscription().topics()),
                 member.subscription().pattern().regex(),
-                named(caller, member.ownership().assigned().keySet()),
-                named(caller, member.target()),
+                Assignments.named(metadata, caller, member.ownership().assigned().keySet()),
+                Assignments.named(metadata, caller, member.target()),
                 MEMBER_TYPE);
-    }
-
-    /** Leaves out topics that were deleted. */
-    private ConsumerGroupDescribeMessages.Assignment named(Caller caller, Collection<PartitionId> partitions) {
-        List<ConsumerGroupDescribeMessages.TopicPartitions> topics = new ArrayList<>();
-        PartitionId.byTopic(partitions).forEach((id, indexes) -> {
-            ClusterMetadata.Topic topic = metadata.lookUp(caller, new TopicSelection.ById(List.of(id)))
-                    .topics()
-                    .get(0);
-            if (topic.state() != null) {
-                topics.add(new ConsumerGroupDescribeMessages.TopicPartitions(
-                        id.toUuid(), topic.name(), List.copyOf(indexes)));
-            }
-        });
-        return new ConsumerGroupDescribeMessages.Assignment(topics);
     }
 }

@@ -1,9 +1,12 @@
 package io.tidemark.server.kafka.groups;
 
+import io.tidemark.kafka.wire.messages.AlterShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
+import io.tidemark.kafka.wire.messages.DeleteShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.DescribeGroupsMessages;
+import io.tidemark.kafka.wire.messages.DescribeShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.HeartbeatMessages;
 import io.tidemark.kafka.wire.messages.JoinGroupMessages;
@@ -12,6 +15,8 @@ import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
 import io.tidemark.kafka.wire.messages.OffsetDeleteMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
+import io.tidemark.kafka.wire.messages.ShareGroupDescribeMessages;
+import io.tidemark.kafka.wire.messages.ShareGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.SyncGroupMessages;
 import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
 import io.tidemark.runtime.Clock;
@@ -22,12 +27,29 @@ import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.txn.TxnCatalog;
 import io.tidemark.server.quota.Throttle.Kind;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** The Kafka APIs of consumer groups and their offsets, and FindCoordinator. */
+/** The Kafka APIs of consumer groups, queues and their offsets, and FindCoordinator. */
 public final class GroupRoutes {
     private GroupRoutes() {}
 
     public static List<Route<?, ?>> routes(BrokerApi api, Clock clock) {
+        return Stream.concat(ofConsumers(api, clock).stream(), ofQueues(api).stream()).toList();
+    }
+
+    private static List<Route<?, ?>> ofQueues(BrokerApi api) {
+        ShareMembers members = new ShareMembers(api.groups(), api.metadata());
+        ShareOffsetDescriptions offsets = new ShareOffsetDescriptions(api.lag(), api.metadata());
+        ShareOffsetChanges changes = new ShareOffsetChanges(api.groups(), api.metadata());
+        return List.of(
+                Route.of(ShareGroupHeartbeatMessages.API, Kind.COORDINATION, NeededLeaderships.ofGroups(), members::heartbeat),
+                Route.of(ShareGroupDescribeMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), members::describe),
+                Route.of(DescribeShareGroupOffsetsMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), offsets::describe),
+                Route.of(AlterShareGroupOffsetsMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), changes::alter),
+                Route.of(DeleteShareGroupOffsetsMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), changes::delete));
+    }
+
+    private static List<Route<?, ?>> ofConsumers(BrokerApi api, Clock clock) {
         GroupApi groups = api.groups();
         ClassicMembers classic = new ClassicMembers(groups);
         ConsumerMembers consumers = new ConsumerMembers(groups, api.metadata());

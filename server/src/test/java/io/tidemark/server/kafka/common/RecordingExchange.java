@@ -41,7 +41,7 @@ public final class RecordingExchange<R> implements Exchange<R> {
     public void disconnect() {
         wanted = false;
         wait.cancel();
-        connection.replace(null);
+        connection.close();
     }
 
     @Override

@@ -13,12 +13,15 @@ import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.AddOffsetsToTxnMessages;
 import io.tidemark.kafka.wire.messages.AddPartitionsToTxnMessages;
+import io.tidemark.kafka.wire.messages.AlterShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.AlterUserScramCredentialsMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
 import io.tidemark.kafka.wire.messages.DeleteRecordsMessages;
+import io.tidemark.kafka.wire.messages.DeleteShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.DescribeGroupsMessages;
+import io.tidemark.kafka.wire.messages.DescribeShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.DescribeTransactionsMessages;
 import io.tidemark.kafka.wire.messages.EndTxnMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
@@ -31,6 +34,8 @@ import io.tidemark.kafka.wire.messages.ListTransactionsMessages;
 import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
 import io.tidemark.kafka.wire.messages.OffsetDeleteMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
+import io.tidemark.kafka.wire.messages.ShareGroupDescribeMessages;
+import io.tidemark.kafka.wire.messages.ShareGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.SyncGroupMessages;
 import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
 import io.tidemark.model.ErrorCode;
@@ -39,6 +44,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.LagApi;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.kafka.Route;
@@ -67,7 +73,7 @@ final class TransientErrorsTest {
     private static final KafkaError UNAVAILABLE = KafkaError.COORDINATOR_NOT_AVAILABLE;
     private static final KafkaError ELSEWHERE = KafkaError.NOT_COORDINATOR;
     private static final Pattern FIRST_CODE = Pattern.compile("[eE]rrorCode=(\\w+)");
-    private static final ClusterView VIEW = ClusterView.EMPTY.withFormat(StorageFormat.TRANSACTIONS);
+    private static final ClusterView VIEW = ClusterView.EMPTY.withFormat(StorageFormat.LATEST);
     private static final List<String> G = List.of("g");
     private static final List<OffsetCommitMessages.Topic> OFFSETS =
             List.of(new OffsetCommitMessages.Topic("t", List.of(new OffsetCommitMessages.Partition(0, 1, -1, null))));
@@ -136,6 +142,11 @@ final class TransientErrorsTest {
                     TxnOffsetCommitMessages.API,
                     new TxnOffsetCommitMessages.Request("id", "g", 1, 0, 1, "m", null, OFFSETS)),
             allRetried(OffsetDeleteMessages.API, new OffsetDeleteMessages.Request("g", List.of())),
+            allRetried(ShareGroupHeartbeatMessages.API, new ShareGroupHeartbeatMessages.Request("g", "m", 0, null, G)),
+            allRetried(ShareGroupDescribeMessages.API, new ShareGroupDescribeMessages.Request(G, false)),
+            allRetried(DescribeShareGroupOffsetsMessages.API, new DescribeShareGroupOffsetsMessages.Request(List.of(new DescribeShareGroupOffsetsMessages.Group("g", null)))),
+            allRetried(AlterShareGroupOffsetsMessages.API, new AlterShareGroupOffsetsMessages.Request("g", List.of())),
+            allRetried(DeleteShareGroupOffsetsMessages.API, new DeleteShareGroupOffsetsMessages.Request("g", List.of())),
             allRetried(DeleteGroupsMessages.API, new DeleteGroupsMessages.Request(G)),
             allRetried(DescribeGroupsMessages.API, new DescribeGroupsMessages.Request(G, false)),
             allRetried(ConsumerGroupDescribeMessages.API, new ConsumerGroupDescribeMessages.Request(G, false)),
@@ -254,7 +265,7 @@ final class TransientErrorsTest {
                 null,
                 null,
                 groups,
-                null,
+                new LagApi(failing(GroupCoordinator.class), null),
                 transactions,
                 null);
         return Stream.concat(
