@@ -48,6 +48,7 @@ import io.tidemark.server.grpc.control.ControllerService;
 import io.tidemark.server.grpc.control.LeaderService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
 import io.tidemark.server.grpc.plain.PublishPort;
+import io.tidemark.server.grpc.plain.QueuePort;
 import io.tidemark.server.grpc.plain.SubscribePort;
 import io.tidemark.server.lag.ClusterLags;
 import io.tidemark.server.lag.LagRoute;
@@ -147,7 +148,7 @@ final class RequestLayerTest {
         noClasses()
                 .that(TRANSPORTS.and(not(resideInAnyPackage("io.tidemark.server.grpc.plain"))))
                 .should()
-                .dependOnClassesThat(belongToAnyOf(PublishPort.class, SubscribePort.class)
+                .dependOnClassesThat(belongToAnyOf(PublishPort.class, SubscribePort.class, QueuePort.class)
                         .or(resideInAnyPackage("io.tidemark.server.plain")))
                 .check(MAIN);
     }

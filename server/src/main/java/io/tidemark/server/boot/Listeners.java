@@ -215,6 +215,7 @@ final class Listeners {
                 publishes,
                 limited,
                 limited.limit(plainAccess.groups()),
+                plainAccess.queues(),
                 new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
                 runtime.scheduler());
         service.meter(runtime.registry());

@@ -83,6 +83,7 @@ final class AccessRules implements ServerInterceptor {
                 LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
+                PlainServiceGrpc.getSubscribeQueueMethod(),
                 PlainServiceGrpc.getSubscribeGroupMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());

@@ -51,6 +51,7 @@ final class CallThrottles implements ServerInterceptor {
                 FetchServiceGrpc.getFetchMethod(),
                 QueueServiceGrpc.getQueueExchangeMethod(),
                 PlainServiceGrpc.getSubscribeMethod(),
+                PlainServiceGrpc.getSubscribeQueueMethod(),
                 PlainServiceGrpc.getSubscribeGroupMethod());
         add(
                 Kind.PARTITION_CHANGE,

@@ -20,6 +20,7 @@ import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.grpc.plain.GroupPort;
 import io.tidemark.server.grpc.plain.Plain;
+import io.tidemark.server.grpc.plain.QueuePort;
 import io.tidemark.server.grpc.plain.SubscribePort;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +80,12 @@ final class ClusterReader implements SubscribePort, GroupPort, AutoCloseable {
         }
         ClusterMember member = new ClusterMember(selection, cluster, groupCalls, weigher, records, events);
         return Optional.of(new Joining(member, member));
+    }
+
+    Optional<QueuePort.Worker> work(QueuePort.Selection selection, QueuePort.Events events) {
+        return cluster == null || groupCalls == null
+                ? Optional.empty()
+                : Optional.of(new ClusterWorker(selection, cluster, groupCalls, events));
     }
 
     private static RecordStream.Selection select(Plain.Selection selection) {

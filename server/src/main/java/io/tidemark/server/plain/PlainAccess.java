@@ -14,6 +14,7 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.grpc.plain.GroupPort;
 import io.tidemark.server.grpc.plain.PublishPort;
+import io.tidemark.server.grpc.plain.QueuePort;
 import io.tidemark.server.grpc.plain.SubscribePort;
 import io.tidemark.server.metadata.MetadataCache;
 import java.time.Duration;
@@ -104,6 +105,10 @@ public final class PlainAccess implements AutoCloseable {
 
     public GroupPort groups() {
         return reader;
+    }
+
+    public QueuePort queues() {
+        return reader::work;
     }
 
     /** Fails what is left and releases threads and connections. Idempotent. */

@@ -7,6 +7,8 @@ import io.tidemark.client.net.FetchLane;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire;
+import io.tidemark.client.net.internal.QueueLane;
+import io.tidemark.client.net.internal.QueueWire;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
@@ -73,6 +75,11 @@ final class RoutedConnection implements BrokerConnection {
     }
 
     @Override
+    public QueueLane openQueue() {
+        return new Exchanges();
+    }
+
+    @Override
     public void metadata(Wire.MetadataCall call, Consumer<Reply<Metadata>> answer) {
         Consumer<Reply<Metadata>> aliased = reply -> {
             Metadata response = reply.orNull();
@@ -104,11 +111,11 @@ final class RoutedConnection implements BrokerConnection {
     public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
         send(
                 answer,
-                (broker, watched) -> broker.group(request, reply -> {
-                    boolean unreachable = reply instanceof Reply.Failure<T> failure
-                            && failure.error() == ErrorCode.BROKER_NOT_AVAILABLE;
-                    (unreachable ? watched : answer).accept(reply);
-                }));
+                (broker, watched) -> broker.group(request, reply -> (isUnreachable(reply) ? watched : answer).accept(reply)));
+    }
+
+    private static boolean isUnreachable(Reply<?> reply) {
+        return reply instanceof Reply.Failure<?> failure && failure.error() == ErrorCode.BROKER_NOT_AVAILABLE;
     }
 
     @Override
@@ -252,6 +259,43 @@ final class RoutedConnection implements BrokerConnection {
         public void cancel() {
             cancelled = true;
             sent.cancel();
+        }
+    }
+
+    /** One stream of a queue's member. It fails with the route on which it began, and the member then opens another. */
+    private final class Exchanges implements QueueLane {
+        private @Nullable QueueLane lane;
+        private boolean ended;
+
+        @Override
+        public void exchange(QueueWire.Call call, Consumer<Reply<QueueWire.Result>> callback) {
+            if (lane != null) {
+                lane.exchange(call, callback);
+                return;
+            }
+            send(callback, (broker, watched) -> {
+                if (ended) {
+                    callback.accept(unavailable("the member is closed"));
+                } else {
+                    lane = broker.openQueue();
+                    lane.exchange(call, reply -> (isUnreachable(reply) ? watched : callback).accept(reply));
+                }
+            });
+        }
+
+        @Override
+        public void endWait() {
+            if (lane != null) {
+                lane.endWait();
+            }
+        }
+
+        @Override
+        public void close() {
+            ended = true;
+            if (lane != null) {
+                lane.close();
+            }
         }
     }
 

@@ -176,7 +176,7 @@ final class SecurityIT {
         return switch (rpc.replaceFirst("^Validate", "")) {
             case "Produce", "Fetch", "ListOffsets" -> "partitions { topic: 'secret' }";
             case "Publish", "PublishStream", "DescribeConfigs" -> "topic: 'secret'";
-            case "SubscribeGroup" -> "start { group: 'secret' topics: 'secret' }";
+            case "SubscribeGroup", "SubscribeQueue" -> "start { group: 'secret' topics: 'secret' }";
             case "Subscribe" -> "start { topic: 'secret' from { offset: 0 } }";
             case "CreateTopic", "AddPartitions", "AlterTopic", "ReconfigureTopic", "DeleteTopic" -> "name: 'secret'";
             case "DeleteRecords", "DescribeProducers", "AbortHangingTransaction" -> "partition { topic: 'secret' }";

@@ -1,7 +1,6 @@
 package io.tidemark.server.grpc.plain;
 
 import io.grpc.stub.StreamObserver;
-import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
@@ -15,13 +14,11 @@ import io.tidemark.wire.v1.GroupSubscription;
 import io.tidemark.wire.v1.SubscribeGroupRequest;
 import io.tidemark.wire.v1.SubscribeGroupResponse;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * periodically, because an idle caller holds partitions too.
  */
 final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, SubscribeGroupResponse>
-        implements GroupPort.Events, GroupSession.Output {
+        implements SubscribePort.Listener, GroupPort.Events, GroupSession.Output {
     static final Duration RIGHTS_CHECK_PERIOD = Duration.ofSeconds(5);
 
     /** Of responses without records, which cannot wait for the transport to be ready. */
@@ -41,7 +38,6 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
     private final GroupPort port;
     private final Caller caller;
     private final String host;
-    private final CompletableFuture<Void> left = new CompletableFuture<>();
 
     private @Nullable GroupSession session;
     private String group = "";
@@ -59,11 +55,6 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
         this.host = host;
     }
 
-    /** Completes when the call has ended and its member has left. */
-    CompletableFuture<Void> left() {
-        return left;
-    }
-
     @Override
     void handle(SubscribeGroupRequest message) {
         switch (message.getMessageCase()) {
@@ -78,7 +69,7 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
         requireFirst();
         Plain.GroupSelection selection = PlainGroupMapper.selection(wire, host);
         group = selection.group();
-        if (endIfDenied(selection.topics())) {
+        if (endIfDenied(caller, group, selection.topics())) {
             return;
         }
         Optional<GroupPort.Joining> joining = port.join(selection, PlainMapper::weightBytes, this, this);
@@ -88,7 +79,7 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
         }
         session = new GroupSession(joining.get().member(), selection.timeouts(), loop, this);
         if (caller.isRestricted()) {
-            rightsCheck = loop.scheduleEvery(RIGHTS_CHECK_PERIOD, () -> endIfDenied(selection.topics()));
+            rightsCheck = loop.scheduleEvery(RIGHTS_CHECK_PERIOD, () -> endIfDenied(caller, group, selection.topics()));
         }
         read(joining.get().reading(), wire.getCreditBytes(), wire.getIsolation());
     }
@@ -96,37 +87,28 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
     private void ack(Ack wire) {
         PlainMapper.require(session != null, "the first message must have a start");
         TopicPartition partition = PlainGroupMapper.partition(wire);
-        if (!endIfDenied(List.of(partition.topic())) && !session().tryAck(partition, wire.getNextOffset())) {
+        if (!endIfDenied(caller, group, List.of(partition.topic())) && !session().tryAck(partition, wire.getNextOffset())) {
             throw PlainMapper.malformed("next_offset " + wire.getNextOffset() + " is beyond what this call has sent of "
                     + Responses.brief(partition.toString()));
         }
     }
 
-    private boolean endIfDenied(Collection<String> topics) {
-        Optional<String> denied = topics.stream()
-                .flatMap(topic -> caller.refusal(Access.Operation.READ, topic).stream())
-                .findFirst()
-                .or(() -> caller.refusal(Access.toGroup(Access.Operation.READ, group)));
-        denied.ifPresent(why -> refuse(ErrorCode.AUTHORIZATION_FAILED, why));
-        return denied.isPresent();
-    }
-
     @Override
     public void onRecords(Plain.Slice slice) {
-        if (!endIfDenied(List.of(slice.partition().topic()))) {
+        if (!endIfDenied(caller, group, List.of(slice.partition().topic()))) {
             // Records are requested only while the transport is ready, so the caller has read the notices before them.
             unreadNoticeBytes = 0;
             if (!slice.records().isEmpty()) {
                 session().sent(slice);
             }
-            send(slice, PlainGroupMapper.records(slice));
+            send(slice.records(), PlainGroupMapper.records(slice));
         }
     }
 
     @Override
     public void onSkipped(Plain.Slice slice) {
         session().skipped(slice);
-        super.onSkipped(slice);
+        sendIfWanted(slice, this);
     }
 
     @Override
@@ -173,16 +155,12 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
     @Override
     void release(Runnable done) {
         rightsCheck.cancel();
-        Runnable last = () -> {
-            done.run();
-            left.complete(null);
-        };
         if (session == null) {
-            last.run();
+            done.run();
         } else {
             session.close(failure -> {
                 lastCommitFailure = failure;
-                last.run();
+                done.run();
             });
         }
     }

@@ -21,6 +21,8 @@ import io.tidemark.wire.v1.PublishResponse;
 import io.tidemark.wire.v1.PublishStreamResponse;
 import io.tidemark.wire.v1.SubscribeGroupRequest;
 import io.tidemark.wire.v1.SubscribeGroupResponse;
+import io.tidemark.wire.v1.SubscribeQueueRequest;
+import io.tidemark.wire.v1.SubscribeQueueResponse;
 import io.tidemark.wire.v1.SubscribeRequest;
 import io.tidemark.wire.v1.SubscribeResponse;
 import java.time.Duration;
@@ -53,15 +55,17 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
     private final PublishPort publishes;
     private final SubscribePort subscriptions;
     private final GroupPort groups;
+    private final QueuePort queues;
     private final StreamContext context;
     private final Scheduler scheduler;
     private final OpenPublishes open = new OpenPublishes();
     private final AtomicInteger subscribers = new AtomicInteger();
-    private final Set<GroupSubscriber> members = ConcurrentHashMap.newKeySet();
+    private final Set<ReadingCall<?, ?>> members = ConcurrentHashMap.newKeySet();
     private final RequestMeter publishMeter;
     private final RequestMeter streamMeter;
     private final RequestMeter subscribeMeter;
     private final RequestMeter groupMeter;
+    private final RequestMeter queueMeter;
 
     /**
      * @param scheduler for pauses while a stream's record finds no room
@@ -71,17 +75,20 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
             PublishPort publishes,
             SubscribePort subscriptions,
             GroupPort groups,
+            QueuePort queues,
             StreamContext context,
             Scheduler scheduler) {
         this.publishes = publishes;
         this.subscriptions = subscriptions;
         this.groups = groups;
+        this.queues = queues;
         this.context = context;
         this.scheduler = scheduler;
         this.publishMeter = context.meters().of("Publish");
         this.streamMeter = context.meters().of("PublishStream");
         this.subscribeMeter = context.meters().of("Subscribe");
         this.groupMeter = context.meters().of("SubscribeGroup");
+        this.queueMeter = context.meters().of("SubscribeQueue");
     }
 
     /** Shows what callers hold. */
@@ -107,10 +114,10 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
      * before the listener stops, because this broker may be their coordinator.
      */
     public void leaveGroups(Duration limit) {
-        List<GroupSubscriber> leaving = List.copyOf(members);
+        List<ReadingCall<?, ?>> leaving = List.copyOf(members);
         leaving.forEach(member -> member.finish(Errors.shuttingDown()));
         try {
-            CompletableFuture.allOf(leaving.stream().map(GroupSubscriber::left).toArray(CompletableFuture[]::new))
+            CompletableFuture.allOf(leaving.stream().map(ReadingCall::left).toArray(CompletableFuture[]::new))
                     .get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -225,6 +232,18 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
                 new GroupSubscriber.Shared(groups, subscriptions.loop(), context.streams(), groupMeter, subscribers),
                 CallerContext.current(),
                 CallerContext.host());
+        return beginMember(subscriber);
+    }
+
+    @Override
+    public StreamObserver<SubscribeQueueRequest> subscribeQueue(StreamObserver<SubscribeQueueResponse> responses) {
+        return beginMember(new QueueSubscriber(
+                responses,
+                new QueueSubscriber.Shared(queues, subscriptions.loop(), context.streams(), queueMeter, subscribers),
+                CallerContext.current()));
+    }
+
+    private <Q> StreamObserver<Q> beginMember(ReadingCall<Q, ?> subscriber) {
         members.add(subscriber);
         var unused = subscriber.left().thenRun(() -> members.remove(subscriber));
         subscriber.begin();

@@ -3,9 +3,12 @@ package io.tidemark.server.grpc.plain;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
@@ -13,13 +16,17 @@ import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.quota.Throttle;
 import io.tidemark.wire.v1.Isolation;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What {@link Subscriber} and {@link GroupSubscriber} share: the limit on their number, the first message, credit, and the end. Lives on
+ * What the subscribers of the plain API share: the limit on their number, the first message, credit, and the end. Lives on
  * the port's loop, where the transport's events arrive as tasks; so there is one writer and no lock.
  *
  * <p>Records are asked for one slice at a time, only while the transport is ready (grpc/grpc-java#7584) and the credit allows
@@ -27,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * batch of each leader where that is larger, and what one slice puts into the transport; and there are at most {@link
  * #MAX_READING} (docs/decisions/0004 has the product).
  */
-abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
+abstract class ReadingCall<Q, A> implements OpenStream {
     /** Of records in one message; a larger record comes alone. */
     static final long SLICE_BYTES = 256 << 10;
 
@@ -47,6 +54,7 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     private final Throttle throttle;
     private final AtomicInteger reading;
     private final long begunAtNs;
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
 
     private SubscribePort.@Nullable Reading source;
     private Cancellable startTimer = () -> {};
@@ -207,11 +215,11 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     }
 
     /** Sends the response that has these records. */
-    void send(Plain.Slice slice, A response) {
+    void send(List<LogRecord> records, A response) {
         demandedBytes = 0;
         tooHeavyBytes = 0;
         long sizeBytes =
-                slice.records().stream().mapToLong(PlainMapper::weightBytes).sum();
+                records.stream().mapToLong(PlainMapper::weightBytes).sum();
         credit.spend(sizeBytes);
         throttle.fetched(sizeBytes);
         write(() -> call.onNext(response));
@@ -219,26 +227,22 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     }
 
     /** An empty slice uses up the demand like any other, so that responses do not pile up for a caller that does not read. */
-    @Override
-    public void onSkipped(Plain.Slice slice) {
+    void sendIfWanted(Plain.Slice slice, SubscribePort.Listener sender) {
         if (sendsEmptySlices && source != null) {
             source.demand(0);
-            onRecords(slice);
+            sender.onRecords(slice);
         }
     }
 
-    @Override
     public void onTooHeavy(long weightBytes) {
         tooHeavyBytes = weightBytes;
         flow();
     }
 
-    @Override
     public void onEnd() {
         end(ErrorCode.NONE, call::onCompleted);
     }
 
-    @Override
     public void onFailure(Plain.Failure failure) {
         end(failure.error(), () -> sendStatus(failure));
     }
@@ -274,6 +278,20 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
         }
     }
 
+    /** Completes when the call has ended and its member has left. */
+    CompletableFuture<Void> left() {
+        return left;
+    }
+
+    boolean endIfDenied(Caller caller, String group, Collection<String> topics) {
+        Optional<String> denied = topics.stream()
+                .flatMap(topic -> caller.refusal(Access.Operation.READ, topic).stream())
+                .findFirst()
+                .or(() -> caller.refusal(Access.toGroup(Access.Operation.READ, group)));
+        denied.ifPresent(why -> refuse(ErrorCode.AUTHORIZATION_FAILED, why));
+        return denied.isPresent();
+    }
+
     void refuse(ErrorCode error, String why) {
         onFailure(Plain.Failure.read(error, why));
     }
@@ -293,6 +311,7 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
             reading.decrementAndGet();
             meter.answered(begunAtNs, error);
             write(last);
+            left.complete(null);
         });
     }
 

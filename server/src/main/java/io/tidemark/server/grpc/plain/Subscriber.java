@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   any       cancel, deadline, stop      ends, and releases what it holds at once
  * </pre>
  */
-public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeResponse> {
+public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeResponse> implements SubscribePort.Listener {
     private final SubscribePort port;
     private final Caller caller;
     private String topic = "";
@@ -75,7 +75,7 @@ public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeRes
     @Override
     public void onRecords(Plain.Slice slice) {
         if (!endIfDenied()) {
-            send(slice, PlainMapper.toWire(slice));
+            send(slice.records(), PlainMapper.toWire(slice));
         }
     }
 
@@ -91,5 +91,10 @@ public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeRes
         if (halfClosed) {
             onEnd();
         }
+    }
+
+    @Override
+    public void onSkipped(Plain.Slice slice) {
+        sendIfWanted(slice, this);
     }
 }

@@ -45,6 +45,7 @@ final class PlainServiceTest {
             this::take,
             new NoSubscriptions(),
             (selection, weigher, listener, events) -> Optional.empty(),
+            (selection, events) -> Optional.empty(),
             new StreamContext(new OpenStreams(), budget, new RequestMeters(new SimpleMeterRegistry(), clock)),
             new ManualScheduler(clock));
 

@@ -42,6 +42,7 @@ final class PublishStreamTest {
             port,
             new NoSubscriptions(),
             (selection, weigher, listener, events) -> Optional.empty(),
+            (selection, events) -> Optional.empty(),
             new StreamContext(streams, budget, new RequestMeters(new SimpleMeterRegistry(), clock)),
             scheduler);
     private final StreamObserver<PublishRequest> records;
