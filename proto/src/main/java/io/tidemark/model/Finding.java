@@ -82,6 +82,8 @@ public record Finding(Kind kind, String subject, String text) {
         /** {@code broker.silence.timeout.ms} has no effect, since it is not below a broker's {@code broker.unresponsive.timeout.ms}. */
         SILENCE_TIMEOUT_UNUSED,
         /** A queue cannot copy the records that it has given up to its dead-letter topic. */
-        DEAD_LETTERS_STALLED
+        DEAD_LETTERS_STALLED,
+        /** A broker cannot use its Kerberos keytab, so it has only the keys that it read earlier. */
+        KEYTAB_UNUSABLE
     }
 }

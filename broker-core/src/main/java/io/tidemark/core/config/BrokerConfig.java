@@ -1,5 +1,6 @@
 package io.tidemark.core.config;
 
+import io.tidemark.core.config.internal.KerberosConfig;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.model.Endpoint;
 import java.nio.file.Path;
@@ -164,6 +165,11 @@ public final class BrokerConfig {
     /** Bearer tokens and re-authentication, for gRPC; {@link KafkaListenerConfig#sasl} has those of a Kafka listener. */
     public SaslConfig sasl() {
         return SaslKeys.read(config, List.of());
+    }
+
+    /** Empty if that listener does not offer GSSAPI. For the broker itself: the result's type is internal. */
+    public Optional<KerberosConfig> kerberos(KafkaListenerConfig listener) {
+        return KerberosKeys.read(listener, config);
     }
 
     /** The group coordinator. */

@@ -121,6 +121,8 @@ final class FileTranslation {
             errors.add("\"" + key + "\": " + invalid.problem());
         } else if (rule instanceof ListenerKeyTranslation.Overrides overrides) {
             override(overrides.key(), key, text);
+        } else if (rule instanceof ListenerKeyTranslation.Implies implies) {
+            implies.values().forEach((implied, value) -> override(implied, key, value));
         } else if (key.equals(BrokerKeys.QUEUED_MAX_REQUEST_BYTES.name())
                 && text.trim().equals("-1")) {
             warnings.accept("\"" + key + "\" has no effect with -1: memory for requests is always limited");

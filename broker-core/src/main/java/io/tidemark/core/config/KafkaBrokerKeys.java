@@ -18,6 +18,7 @@ final class KafkaBrokerKeys {
                     Ignored,
                     Refused,
                     ListenerKeyTranslation.Overrides,
+                    ListenerKeyTranslation.Implies,
                     ListenerKeyTranslation.Invalid {}
 
     /** Sets these keys, unless the file or an earlier row does. A time is converted to milliseconds. */
@@ -98,9 +99,9 @@ final class KafkaBrokerKeys {
         refused(
                 "DEFAULT|.*\\.DefaultKafkaPrincipalBuilder",
                 "a principal is a SASL user's name, or comes from a certificate by ssl.principal.mapping.rules",
-                "principal.builder.class sasl.kerberos.principal.to.local.rules");
-        refused("", USERS, "sasl.kerberos.service.name delegation.token.secret.key delegation.token.master.key");
-        refused(KAFKAS_OAUTH, USERS + "; for tokens, " + TOKENS, "sasl.jaas.config sasl.server.callback.handler.class");
+                "principal.builder.class");
+        refused("", USERS, "delegation.token.secret.key delegation.token.master.key");
+        refused(KAFKAS_OAUTH, USERS + "; for tokens, " + TOKENS + "; for Kerberos, set sasl.kerberos.keytab.file", "sasl.jaas.config sasl.server.callback.handler.class");
         refused(KAFKAS_OAUTH, TOKENS, "sasl.oauthbearer.jwt.validator.class");
         refused("false", "use zookeeper.digest.file", "zookeeper.set.acl");
         refused("false", ZOOKEEPER_TLS, "zookeeper.ssl.client.enable");
@@ -169,9 +170,10 @@ final class KafkaBrokerKeys {
                 alter.log.dirs.replication.quota.window.size.seconds""");
         ignored("ACLs decide what a token's principal may do", "sasl.oauthbearer.scope.claim.name");
         ignored("brokers need no token", "sasl.oauthbearer.token.endpoint.url sasl.oauthbearer.jwt.retriever.class");
-        ignored("there is no Kerberos or delegation token", """
+        ignored("a broker needs no ticket of its own", """
                 sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter
-                sasl.kerberos.ticket.renew.window.factor
+                sasl.kerberos.ticket.renew.window.factor""");
+        ignored("there are no delegation tokens", """
                 delegation.token.expiry.check.interval.ms delegation.token.expiry.time.ms delegation.token.max.lifetime.ms""");
         ignored("there is no KRaft mode", """
                 broker.heartbeat.interval.ms broker.session.timeout.ms initial.broker.registration.timeout.ms early.start.listeners

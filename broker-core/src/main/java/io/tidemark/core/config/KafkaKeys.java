@@ -5,6 +5,7 @@ import static io.tidemark.core.config.SecurityKeys.require;
 
 import io.tidemark.core.config.KafkaConfig.Protocol;
 import io.tidemark.core.config.KafkaListenerConfig.ClientAuth;
+import io.tidemark.core.config.internal.KerberosConfig;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 final class KafkaKeys {
     private static final String PROTOCOLS = "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL";
     private static final List<String> MECHANISMS =
-            List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", SaslConfig.OAUTHBEARER);
+            List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", SaslConfig.OAUTHBEARER, KerberosConfig.GSSAPI);
 
     static final ConfigKey<Map<String, Endpoint>> LISTENERS = addresses("kafka.listeners")
             .doc("Where Kafka's clients connect; empty for nowhere."
@@ -129,6 +130,7 @@ final class KafkaKeys {
     /** What a valid file allows although its author may not expect it. */
     static void warn(Config config, SecurityConfig security, Consumer<String> warnings) {
         List<KafkaListenerConfig> all = read(config, security).listeners();
+        KerberosKeys.warn(all, config, warnings);
         config.value(CLIENT_AUTH)
                 .ifPresent(value -> all.stream()
                         .filter(listener -> listener.protocol().usesTls() && listener.clientAuth() != value)

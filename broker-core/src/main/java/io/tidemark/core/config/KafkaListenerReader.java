@@ -57,6 +57,7 @@ final class KafkaListenerReader {
         if (listener.admitsAnonymous()) {
             checkAnonymous(address);
         }
+        var unused = KerberosKeys.read(listener, broker);
         return listener;
     }
 

@@ -4,9 +4,11 @@ import io.tidemark.core.config.KafkaBrokerKeys.Ignored;
 import io.tidemark.core.config.KafkaBrokerKeys.Refused;
 import io.tidemark.core.config.KafkaBrokerKeys.Rule;
 import io.tidemark.core.config.ListenerKeys.Parts;
+import io.tidemark.core.config.internal.KerberosConfig;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Decides what becomes of each {@code listener.name.*} key of a broker's file. Quotes no value. Pure. */
@@ -26,6 +28,9 @@ final class ListenerKeyTranslation {
 
     /** The listener gets its own value of this key, spelled as {@link Parts#name} does. */
     record Overrides(String key) implements Rule {}
+
+    /** The key stands for these values of the listener's own keys. */
+    record Implies(Map<String, String> values) implements Rule {}
 
     /** The file is refused. */
     record Invalid(String problem) implements Rule {}
@@ -78,12 +83,24 @@ final class ListenerKeyTranslation {
                 : new Invalid("there is no Kafka listener " + parts.listener() + "; the listeners are " + open);
     }
 
+    private static Rule ofKerberosEntry(Parts parts, String text) {
+        Map<String, String> values = new TreeMap<>();
+        KerberosKeys.ofJaas(text)
+                .forEach((key, value) -> values.put(new Parts(parts.listener(), parts.mechanism(), key).name(), value));
+        return values.isEmpty()
+                ? new Invalid("expected a Krb5LoginModule with the option keyTab; or use " + KerberosKeys.KEYTAB)
+                : new Implies(values);
+    }
+
     private static Rule ofOpenListener(Parts parts, String text) {
         String key = STORES.getOrDefault(parts.key(), parts.key());
         if (ListenerKeys.canOverride(key)) {
             return parts.mechanism().isEmpty() || ListenerKeys.isOfMechanism(key)
                     ? new Overrides(new Parts(parts.listener(), parts.mechanism(), key).name())
                     : new Invalid("it applies to all mechanisms; use " + ListenerKeys.name(parts.listener(), key));
+        }
+        if (key.equals("sasl.jaas.config") && parts.mechanism().equals(KerberosConfig.GSSAPI)) {
+            return ofKerberosEntry(parts, text);
         }
         if (key.equals("sasl.jaas.config") && NEEDLESS_JAAS.matcher(text).matches()) {
             return new Ignored("brokers do not use SASL with each other, and users are created with \"tidemark user\"");

@@ -51,6 +51,9 @@ final class SaslKeys {
 
     static final List<ConfigKey<?>> ALL = List.of(
             MAX_REAUTH,
+            KerberosKeys.KEYTAB,
+            KerberosKeys.RULES,
+            KerberosKeys.SERVICE,
             CLOCK_SKEW,
             AUDIENCES,
             ISSUER,

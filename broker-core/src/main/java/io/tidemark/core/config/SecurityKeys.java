@@ -31,7 +31,7 @@ final class SecurityKeys {
             file("tls.ca.file").doc("PEM file with the certificate authorities that are trusted.");
     static final ConfigKey<Duration> RELOAD_INTERVAL = ConfigKey.millis("tls.reload.interval.ms", 100)
             .withDefault("10000")
-            .doc("Interval between checks of the PEM files for changes.");
+            .doc("Interval between checks of the PEM files and keytabs for changes.");
     static final ConfigKey<Optional<Path>> ZOOKEEPER_CERT_FILE = file("zookeeper.tls.cert.file")
             .doc("PEM file with a private key and its certificate; if set, connections to ZooKeeper use TLS.");
     static final ConfigKey<Boolean> ACL_ENABLE = ConfigKey.bool("acl.enable")
@@ -126,7 +126,7 @@ final class SecurityKeys {
 
     /** Whether it is one of the keys here that have marked a file as Kafka's since before they had an effect. */
     static boolean isKafkas(String key) {
-        return Stream.of(KAFKA_SUPER_USERS, ALLOW_EVERYONE, MAPPING_RULES)
+        return Stream.of(KAFKA_SUPER_USERS, ALLOW_EVERYONE, MAPPING_RULES, KerberosKeys.RULES, KerberosKeys.SERVICE)
                 .anyMatch(each -> each.name().equals(key));
     }
 

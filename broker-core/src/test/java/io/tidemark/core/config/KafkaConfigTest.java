@@ -67,7 +67,7 @@ final class KafkaConfigTest {
                 "kafka.listeners=SSL://h:1 | needs tls.cert.file",
                 "kafka.listeners=SSL://h:1 kafka.security.protocol=SASL_SSL | the same protocol",
                 "kafka.listeners=SASL_PLAINTEXT://h:1 sasl.enabled.mechanisms=PLAIN | sasl.plain.allow.plaintext",
-                "sasl.enabled.mechanisms=GSSAPI | one or more of PLAIN",
+                "sasl.enabled.mechanisms=NTLM | one or more of PLAIN",
                 "kafka.listeners=SASL_PLAINTEXT://h:1 sasl.enabled.mechanisms= | needs a mechanism for SASL_PLAINTEXT",
                 MTLS + "kafka.listeners=a_b:1 | TLS cannot verify",
                 MTLS + "kafka.listeners=PLAINTEXT://localhost:1 | bypass authentication",

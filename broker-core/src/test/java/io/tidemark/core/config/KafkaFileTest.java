@@ -178,7 +178,7 @@ final class KafkaFileTest {
             delete.topic.enable=false                        | to prevent deletion
             ssl.client.auth=required                         | security.protocol=mtls
             zookeeper.set.acl=true                           | zookeeper.digest.file
-            sasl.enabled.mechanisms=GSSAPI                   | SCRAM-SHA-256
+            sasl.enabled.mechanisms=NTLM                     | SCRAM-SHA-256
             listeners=SSL://localhost:1                      | need tls.cert.file
             listeners=SASL_PLAINTEXT://h:1                   | SASL protects only the Kafka listener
             listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2     | SASL protects only the Kafka listener

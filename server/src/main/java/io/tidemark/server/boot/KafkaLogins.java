@@ -51,7 +51,7 @@ final class KafkaLogins {
         }
         return listener.protocol().usesSasl()
                 ? certified.thenSasl(
-                        users.mechanisms(listener, security.verifiers()),
+                        users.mechanisms(listener, security.verifiers(), security.keytabs()),
                         user -> client(user, refusals).through(id))
                 : certified;
     }

@@ -105,6 +105,7 @@ final class Listeners {
                 runtime.storageFailures()::isTripped);
         health = host.telemetry().health();
         components.broker().health().add(host.security().verifiers());
+        components.broker().health().add(host.security().keytabs());
         plainAccess = plainAccess(host, components.broker().identity().clusterId());
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         components.broker().feature(DeadLetterFeature.class).writeWith(new PublishedDeadLetters(publishes));

@@ -66,6 +66,7 @@ public final class Main {
             }
             if (checkOnly) {
                 Security.readFiles(config);
+                Keytabs.read(config, warnings);
                 RemoteStore.readFiles(config);
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;

@@ -5,6 +5,7 @@ import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.KafkaListenerConfig;
 import io.tidemark.core.config.SaslConfig;
+import io.tidemark.core.config.internal.KerberosConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.runtime.Randomness;
@@ -75,13 +76,15 @@ final class SaslUsers {
         return new UserApi(store::alter, () -> users.list(), policy);
     }
 
-    List<SaslMechanism> mechanisms(KafkaListenerConfig listener, TokenVerifiers verifiers) throws IOException {
+    List<SaslMechanism> mechanisms(KafkaListenerConfig listener, TokenVerifiers verifiers, Keytabs keytabs) throws IOException {
         List<SaslMechanism> offered = new ArrayList<>();
         for (String name : listener.saslMechanisms()) {
             SaslConfig sasl = Objects.requireNonNull(listener.sasl().get(name));
-            SaslMechanism mechanism = name.equals(SaslConfig.OAUTHBEARER)
-                    ? SaslMechanisms.ofTokens(verifiers.open(sasl.oauth().orElseThrow()))
-                    : all.named(name);
+            SaslMechanism mechanism = switch (name) {
+                case SaslConfig.OAUTHBEARER -> SaslMechanisms.ofTokens(verifiers.open(sasl.oauth().orElseThrow()));
+                case KerberosConfig.GSSAPI -> keytabs.mechanism(listener);
+                default -> all.named(name);
+            };
             offered.add(SaslMechanisms.limited(mechanism, sasl.maxSession()));
         }
         return offered;

@@ -44,6 +44,7 @@ final class Security {
     private final BrokerRuntime runtime;
     private final AuditSink audit;
     private final Certificates certificates;
+    private final Keytabs keytabs;
     private final TokenVerifiers verifiers;
     private final Optional<TokenVerifier> clientVerifier;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
@@ -56,8 +57,10 @@ final class Security {
         this.runtime = runtime;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
         this.certificates = readFiles(broker);
+        this.keytabs = Keytabs.read(broker, LOG::warn);
         this.verifiers = new TokenVerifiers(runtime.scheduler(), runtime.clock(), runtime.registry());
         this.clientVerifier = openVerifier(broker.sasl().oauth());
+        keytabs.watch(runtime);
         certificates.meter(runtime.registry());
         List<BrokerCredentials> all = certificates.all();
         if (!all.isEmpty()) {
@@ -161,6 +164,10 @@ final class Security {
                     refusals,
                     runtime.scheduler());
         });
+    }
+
+    Keytabs keytabs() {
+        return keytabs;
     }
 
     TokenVerifiers verifiers() {

@@ -48,8 +48,11 @@ final class Inbound {
 
     /** The next frame without its length; null while it is incomplete or waits for the budget. */
     @Nullable
-    ByteBuffer frame(int frameBytes, long nowNs) {
-        if (frameBytes > SMALL_BYTES && !isCharged()) {
+    ByteBuffer frame(int frameBytes, boolean isAuthenticated, long nowNs) {
+        if (!isAuthenticated) {
+            // A login's frame has a low limit, and a stranger must not reserve what producers wait for.
+            admittedBytes = frameBytes;
+        } else if (frameBytes > SMALL_BYTES && !isCharged()) {
             if (waitingForRoom || !limits.tryCharge(frameBytes)) {
                 awaitRoom();
                 return null;

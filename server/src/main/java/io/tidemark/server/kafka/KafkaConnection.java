@@ -316,7 +316,7 @@ final class KafkaConnection {
                 inbound.holdBack();
                 return false;
             }
-            ByteBuffer frame = inbound.frame(start.frameBytes(), nowNs());
+            ByteBuffer frame = inbound.frame(start.frameBytes(), login.caller() != null, nowNs());
             if (frame == null) {
                 return !inbound.isWaitingForRoom();
             }

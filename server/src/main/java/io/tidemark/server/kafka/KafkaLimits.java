@@ -24,9 +24,6 @@ public record KafkaLimits(
     static final int MAX_OTHER_FRAME_BYTES = 8 << 20;
     static final int MAX_UNAUTHENTICATED_FRAME_BYTES = 16 << 10;
 
-    /** The same once the client has chosen OAUTHBEARER: the largest token, and its extensions. */
-    static final int MAX_TOKEN_FRAME_BYTES = 48 << 10;
-
     /** A connection may always have one request, and any response, up to this size. */
     static final int ALWAYS_ALLOWED_BYTES = 32 << 10;
 

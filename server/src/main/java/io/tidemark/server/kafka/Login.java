@@ -70,8 +70,8 @@ final class Login {
 
     /** Of a frame, while the client is not authenticated. */
     int maxFrameBytes() {
-        return session != null && session.hasLargeMessages()
-                ? KafkaLimits.MAX_TOKEN_FRAME_BYTES
+        return session != null
+                ? session.maxFrameBytes().orElse(KafkaLimits.MAX_UNAUTHENTICATED_FRAME_BYTES)
                 : KafkaLimits.MAX_UNAUTHENTICATED_FRAME_BYTES;
     }
 
@@ -164,14 +164,19 @@ final class Login {
                     } else if (step instanceof SaslStep.Busy busy) {
                         throw new Violation(Reason.UNAVAILABLE, busy.reason());
                     } else if (step instanceof SaslStep.Success success) {
-                        objection(success.principal())
-                                .ifPresentOrElse(
-                                        fail,
-                                        () -> slot.respond(
-                                                response.apply(success.token(), begin(success, slot.nowNs())),
-                                                ErrorCode.NONE));
+                        objection(success.principal()).ifPresentOrElse(fail, () -> admit(success, slot, response));
                     }
                 }));
+    }
+
+    private <R> void admit(SaslStep.Success success, Slot<R> slot, BiFunction<byte[], Long, R> response) {
+        boolean isSilent = rawTokens && !Objects.requireNonNull(session).endsWithToken();
+        long lifetimeMs = begin(success, slot.nowNs());
+        if (isSilent) {
+            slot.respondNothing();
+        } else {
+            slot.respond(response.apply(success.token(), lifetimeMs), ErrorCode.NONE);
+        }
     }
 
     private Optional<SaslStep.Failure> objection(Principal proven) {

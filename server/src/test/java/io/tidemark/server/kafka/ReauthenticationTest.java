@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** KIP-368. */
 final class ReauthenticationTest {
     private static final Duration SESSION = Duration.ofSeconds(10);
+    private static final int MAX_FRAME_BYTES = 128 << 10;
 
     /** The token "busy" gets no verdict, and any other is the principal, a space and the milliseconds that it has left. */
     private static final SaslMechanism TOKENS = new SaslMechanism() {
@@ -52,8 +54,8 @@ final class ReauthenticationTest {
                 }
 
                 @Override
-                public boolean hasLargeMessages() {
-                    return true;
+                public OptionalInt maxFrameBytes() {
+                    return OptionalInt.of(MAX_FRAME_BYTES);
                 }
             };
         }
@@ -215,10 +217,20 @@ final class ReauthenticationTest {
         assertThat(rig.disconnects()).isEqualTo("unavailable=1");
     }
 
+    // Fails if: Inbound charges the frames of a client that is not authenticated
+    @Test
+    void shouldKeepALargeLoginOutOfTheBudgetThatProducersWaitFor() {
+        assertThat(context.limits().tryCharge(Integer.MAX_VALUE)).isTrue();
+
+        FakeClient large = open(TOKENS, Duration.ZERO).send(login("alice 5000 " + "x".repeat(120_000)));
+
+        assertThat(lifetimeMs(large)).isEqualTo(5_000);
+    }
+
     @Test
     void shouldTakeALargerFrameForAToken() {
         FakeClient large = open(TOKENS, Duration.ZERO).send(login("alice 5000 " + "x".repeat(40_000)));
-        open(TOKENS, Duration.ZERO).send(login("x".repeat(KafkaLimits.MAX_TOKEN_FRAME_BYTES)));
+        open(TOKENS, Duration.ZERO).send(login("x".repeat(MAX_FRAME_BYTES)));
 
         assertThat(lifetimeMs(large)).isEqualTo(5_000);
         assertThat(rig.disconnects()).isEqualTo("oversized=1");

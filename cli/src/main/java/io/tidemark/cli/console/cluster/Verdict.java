@@ -144,6 +144,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case LIMIT_REACHED -> new Advice("Limit reached", "Clients shows who uses the brokers most.", "");
             case TOKEN_KEYS_UNAVAILABLE ->
                 new Advice("Token keys unavailable", "Check the issuer and the way to it.", "");
+            case KEYTAB_UNUSABLE -> new Advice("Keytab unusable", "Restore it before the broker restarts.", "");
             case WEAK_INTERNAL_TOPIC, REPLACED_INTERNAL_TOPIC -> new Advice("Internal topic at risk", "", "");
             case LISTENER_MISSING -> new Advice("Listener missing", "", "");
             case TIER_STORE_FAILING, TIER_STORE_UNINITIALIZED, TIER_NO_STORE -> ofTier("Tiered storage unavailable");

@@ -6,6 +6,7 @@ import io.tidemark.server.oauth.TokenVerifier;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +16,9 @@ import java.util.regex.Pattern;
  * error: kafkajs takes that challenge for a success.
  */
 final class BearerSession implements SaslSession {
+    /** The largest token, and its extensions. */
+    private static final int MAX_FRAME_BYTES = 48 << 10;
+
     private static final Pattern HEADER = Pattern.compile("[ny],(?:a=(?<authzid>[^,\\x01]*+))?,(?=\\x01)");
     private static final Pattern TOKEN = Pattern.compile("\\x01auth=(?i:Bearer) ++(?<token>[^\\x01]++)\\x01");
 
@@ -65,8 +69,8 @@ final class BearerSession implements SaslSession {
     }
 
     @Override
-    public boolean hasLargeMessages() {
-        return true;
+    public OptionalInt maxFrameBytes() {
+        return OptionalInt.of(MAX_FRAME_BYTES);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.sasl;
 
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.config.SaslConfig;
+import io.tidemark.core.config.internal.KerberosConfig;
 import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
 import io.tidemark.runtime.Randomness;
@@ -12,7 +13,7 @@ import java.util.HexFormat;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** PLAIN and SCRAM over the cluster's users, and OAUTHBEARER. */
+/** PLAIN and SCRAM over the cluster's users, OAUTHBEARER and GSSAPI. */
 public final class SaslMechanisms {
     static final int MAX_TOKEN_BYTES = 4_096;
 
@@ -49,6 +50,12 @@ public final class SaslMechanisms {
     /** OAUTHBEARER. */
     public static SaslMechanism ofTokens(TokenVerifier verifier) {
         return new Named(SaslConfig.OAUTHBEARER, clientHost -> new BearerSession(clientHost, verifier));
+    }
+
+    /** GSSAPI. */
+    public static SaslMechanism ofTickets(KerberosConfig config, ServiceKeytab keytab, LoginQueue queue) {
+        var acceptor = new KerberosSession.Acceptor(config, keytab, keytab.defaultRealm(), queue);
+        return new Named(KerberosConfig.GSSAPI, clientHost -> new KerberosSession(clientHost, acceptor));
     }
 
     /** The same mechanism with another {@link SaslMechanism#maxSession}. */

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.sasl;
 
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** The authentication of one connection. It gets the next token only after a {@link SaslStep.Challenge}. */
@@ -15,8 +16,13 @@ public interface SaslSession {
     /** The connection has closed: work that has not begun is dropped. Runs on its event loop. */
     default void cancel() {}
 
-    /** Whether a message may be as large as a bearer token. */
-    default boolean hasLargeMessages() {
-        return false;
+    /** Of a mechanism whose messages do not fit the frames that any client may send before its authentication. */
+    default OptionalInt maxFrameBytes() {
+        return OptionalInt.empty();
+    }
+
+    /** Whether a client that sends bare tokens expects one, even if it is empty, after its last. */
+    default boolean endsWithToken() {
+        return true;
     }
 }

@@ -1,0 +1,119 @@
+package io.tidemark.server.kafka.sasl;
+
+import io.tidemark.core.config.internal.KerberosConfig;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.security.LoginQueue;
+import java.security.PrivilegedActionException;
+import java.security.PrivilegedExceptionAction;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.kerberos.KerberosKey;
+import javax.security.sasl.AuthorizeCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.jspecify.annotations.Nullable;
+
+/** GSSAPI (RFC 4752), without a security layer. It never calls a KDC. */
+final class KerberosSession implements SaslSession {
+    /** Active Directory puts all of a user's groups into the ticket. */
+    private static final int MAX_FRAME_BYTES = 128 << 10;
+
+    private static final byte[] NO_TOKEN = {};
+
+    private final String clientHost;
+    private final Acceptor acceptor;
+    private Cancellable waiting = () -> {};
+
+    /** Used by one task of the queue at a time. Null until a ticket is accepted. */
+    private @Nullable SaslServer server;
+
+    /** What the sessions of a listener share. */
+    record Acceptor(KerberosConfig config, ServiceKeytab keytab, String defaultRealm, LoginQueue queue) {}
+
+    KerberosSession(String clientHost, Acceptor acceptor) {
+        this.clientHost = clientHost;
+        this.acceptor = acceptor;
+    }
+
+    @Override
+    public void evaluate(byte[] token, Consumer<SaslStep> result) {
+        // The frames of a client that authenticates again have a higher limit.
+        if (token.length > MAX_FRAME_BYTES) {
+            result.accept(TicketFailures.refuse("the message is too long"));
+            return;
+        }
+        waiting = acceptor.queue()
+                .add(clientHost, "", () -> result.accept(server == null ? checkTicket(token) : proceed(server, token)));
+    }
+
+    private SaslStep checkTicket(byte[] token) {
+        acceptor.keytab().reload();
+        List<KerberosKey> keys = acceptor.keytab().keys();
+        // Without a host's name, the server accepts each host that has a key.
+        PrivilegedExceptionAction<SaslServer> create = () -> Sasl.createSaslServer(
+                KerberosConfig.GSSAPI,
+                acceptor.config().service(),
+                null,
+                Map.of(Sasl.QOP, "auth"),
+                KerberosSession::ignoreAuthorizationId);
+        try {
+            SaslServer created = Subject.doAs(new Subject(true, Set.of(), Set.of(), new LinkedHashSet<>(keys)), create);
+            byte[] reply = created.evaluateResponse(token);
+            server = created;
+            return new SaslStep.Challenge(reply);
+        } catch (PrivilegedActionException | SaslException | RuntimeException e) {
+            // The JDK's decoders throw unchecked exceptions too.
+            return TicketFailures.explain(e, token, keys);
+        }
+    }
+
+    private SaslStep proceed(SaslServer started, byte[] token) {
+        try {
+            byte[] reply = started.evaluateResponse(token);
+            return started.isComplete() ? identify(started.getAuthorizationID()) : new SaslStep.Challenge(reply);
+        } catch (SaslException | RuntimeException e) {
+            return TicketFailures.refuse("the exchange after the ticket has failed: " + TicketFailures.detail(e));
+        }
+    }
+
+    private SaslStep identify(String kerberosName) {
+        try {
+            return new SaslStep.Success(
+                    acceptor.config().names().principal(kerberosName, acceptor.defaultRealm()), NO_TOKEN);
+        } catch (IllegalArgumentException e) {
+            return TicketFailures.refuse(kerberosName + " is not accepted: " + e.getMessage());
+        }
+    }
+
+    /** Clients put anything there: kafka-python sends the broker's name. */
+    private static void ignoreAuthorizationId(Callback[] callbacks) {
+        for (Callback callback : callbacks) {
+            if (callback instanceof AuthorizeCallback names) {
+                names.setAuthorized(true);
+                names.setAuthorizedID(names.getAuthenticationID());
+            }
+        }
+    }
+
+    @Override
+    public void cancel() {
+        waiting.cancel();
+    }
+
+    @Override
+    public OptionalInt maxFrameBytes() {
+        return OptionalInt.of(MAX_FRAME_BYTES);
+    }
+
+    @Override
+    public boolean endsWithToken() {
+        return false;
+    }
+}
