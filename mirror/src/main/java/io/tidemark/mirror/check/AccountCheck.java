@@ -65,8 +65,8 @@ record AccountCheck(Inspection inspection) {
                 .toList();
         boolean hasSasl = given(settings, "listeners").anyMatch(value -> value.contains("SASL_"));
         if (mechanisms.contains("GSSAPI") || (mechanisms.isEmpty() && hasSasl)) {
-            warn(
-                    "the source accepts Kerberos, which does not exist here; its clients need SCRAM, OAuth or certificates");
+            warn("the source accepts Kerberos; give these brokers keytabs, and the source's"
+                    + " sasl.kerberos.principal.to.local.rules, or copied ACLs name other principals");
         }
         if (mechanisms.contains("PLAIN")) {
             warn(

@@ -156,6 +156,11 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
         sendWaiting();
     }
 
+    /** Of a channel that is connected. */
+    InetSocketAddress remoteAddress() {
+        return (InetSocketAddress) channel.remoteAddress();
+    }
+
     /** A request of the negotiation or of a login, which passes those that wait. */
     <Q, R> CompletableFuture<R> exchange(Api<Q, R> api, int version, Q request) {
         Call<Q, R> call = new Call<>(api, version, request, LOGIN_STEP_TIMEOUT, FrameReader.Frame::release);

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ final class Dial {
     private @Nullable SourceException lastFailure;
 
     /** What a connection runs on. */
-    record Means(SingleThreadEventLoop io, Workers workers, FrameMemory memory, Randomness randomness) {}
+    record Means(SingleThreadEventLoop io, Workers workers, FrameMemory memory, Randomness randomness, Function<Tickets.Owner, Tickets> tickets) {}
 
     Dial(Means means) {
         this.means = means;

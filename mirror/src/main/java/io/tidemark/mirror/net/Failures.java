@@ -81,7 +81,7 @@ final class Failures {
         return Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
     }
 
-    private static boolean has(Throwable thrown, Class<? extends Throwable> type) {
+    static boolean has(Throwable thrown, Class<? extends Throwable> type) {
         return causes(thrown).anyMatch(type::isInstance);
     }
 

@@ -13,12 +13,15 @@ import io.tidemark.mirror.source.Sources;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.runtime.SystemClock;
 import io.tidemark.runtime.SystemRandomness;
 import io.tidemark.runtime.internal.DirectMemory;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -40,6 +43,7 @@ public final class NettySources implements Sources, AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING_TASKS),
             new NamedDaemons("mirror-connect"));
+    private final Map<Tickets.Owner, Tickets> tickets = new ConcurrentHashMap<>();
     private @Nullable EventLoopGroup group;
 
     NettySources(Function<String, SourceSettings> settings, int threads, Randomness randomness, FrameMemory memory) {
@@ -78,7 +82,7 @@ public final class NettySources implements Sources, AutoCloseable {
     public CompletableFuture<SourceConnection> connect(String name, Optional<Endpoint> broker, EventLoop loop) {
         CompletableFuture<SourceConnection> connected = new CompletableFuture<>();
         CompletableFuture<BrokerChannel> opened = group().map(open -> new Dial(new Dial.Means(
-                                (SingleThreadEventLoop) open.next(), new Workers(workers), memory, randomness))
+                                (SingleThreadEventLoop) open.next(), new Workers(workers), memory, randomness, this::ticketsOf))
                         .start(() -> settings.apply(name), broker))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(new SourceException(Kind.UNREACHABLE, "the link is closed")));
@@ -90,6 +94,10 @@ public final class NettySources implements Sources, AutoCloseable {
             }
         }));
         return connected;
+    }
+
+    private Tickets ticketsOf(Tickets.Owner owner) {
+        return tickets.computeIfAbsent(owner, first -> new Tickets(first, new SystemClock()));
     }
 
     private synchronized Optional<EventLoopGroup> group() {

@@ -120,7 +120,7 @@ final class SourceFile {
     }
 
     /** A relative name is looked for beside this file, and then in the working directory, where Kafka's clients look. */
-    private Path resolve(String key, String name) {
+    Path resolve(String key, String name) {
         Path found;
         try {
             found = Files.exists(path.resolveSibling(name)) ? path.resolveSibling(name) : Path.of(name);

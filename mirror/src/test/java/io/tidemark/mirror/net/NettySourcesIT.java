@@ -352,7 +352,7 @@ final class NettySourcesIT {
         assertThat(get(listed)).isEqualTo(groups("g"));
     }
 
-    // Fails if: SaslLogin does not verify the server's signature
+    // Fails if: PasswordLogin does not verify the server's signature
     @Test
     void shouldRefuseASourceThatDoesNotKnowThePassword() throws Exception {
         var connecting = connect(LOGIN + "SCRAM-SHA-256");

@@ -40,7 +40,7 @@ final class SourceSettingsTest {
         assertThat(settings.tls()).isEmpty();
         assertThat(settings.login())
                 .get()
-                .extracting("mechanism", "user", "password")
+                .extracting("mechanism", "steps.user", "steps.password")
                 .containsExactly("SCRAM-SHA-512", "app", "a; #b");
     }
 
@@ -51,7 +51,7 @@ final class SourceSettingsTest {
         SourceSettings settings = read(
                 "security.protocol=SASL_PLAINTEXT & sasl.mechanisms=PLAIN & sasl.username=app & sasl.password=${file:secrets:pw}");
 
-        assertThat(settings.login()).get().extracting("user", "password").containsExactly("app", "\"$1 #x;");
+        assertThat(settings.login()).get().extracting("steps.user", "steps.password").containsExactly("app", "\"$1 #x;");
     }
 
     @ParameterizedTest
@@ -78,7 +78,10 @@ final class SourceSettingsTest {
             bootstrap.servers=a:70000                                     | entry 1 is not
             security.protocol=SSL sasl.password=hunter2                   | security.protocol must be one of
             security.protocol=SASL_SSL                                    | not set, which means Kerberos
-            security.protocol=SASL_SSL & sasl.mechanism=GSSAPI            | line 2: sasl.mechanism is GSSAPI, but Kerberos is not supported
+            security.protocol=SASL_SSL & sasl.mechanism=GSSAPI            | line 2: sasl.mechanism is GSSAPI, and that needs the options keyTab and principal
+            security.protocol=SASL_SSL & sasl.jaas.config=M required useTicketCache=true principal=hunter2; | a ticket cache is not used
+            security.protocol=SASL_SSL & sasl.jaas.config=M required keyTab=hunter2 principal=a; | sasl.jaas.config names a file that does not exist
+            security.protocol=SASL_SSL & sasl.kerberos.keytab=hunter2 & sasl.kerberos.principal=a | sasl.kerberos.keytab names a file that does not exist
             security.protocol=SASL_SSL & sasl.mechanism=OAUTHBEARER       | OAuth is not supported
             security.protocol=SASL_SSL & sasl.mechanism=PLAIN             | sasl.jaas.config is needed
             security.protocol=SASL_SSL & sasl.mechanism=PLAIN & sasl.jaas.config=M required password="hunter2; | must have the form
