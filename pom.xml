@@ -39,6 +39,7 @@
     <tidemark.netty.version>4.2.22.Final</tidemark.netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <tidemark.kafka.version>3.9.1</tidemark.kafka.version>
+    <tidemark.kerby.version>2.1.2</tidemark.kerby.version>
     <tidemark.kafka.newest>4.4.0</tidemark.kafka.newest>
     <selenium.version>4.53.0</selenium.version>
     <jmh.version>1.37</jmh.version>
@@ -279,6 +280,62 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp</artifactId>
         <version>0.27.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-admin</artifactId>
+        <version>${tidemark.kerby.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.jline</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jboss.xnio</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-common</artifactId>
+        <version>${tidemark.kerby.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>commons-io</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-core</artifactId>
+        <version>${tidemark.kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-crypto</artifactId>
+        <version>${tidemark.kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-identity</artifactId>
+        <version>${tidemark.kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-server</artifactId>
+        <version>${tidemark.kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerby-asn1</artifactId>
+        <version>${tidemark.kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerby-config</artifactId>
+        <version>${tidemark.kerby.version}</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>

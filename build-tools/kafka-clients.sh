@@ -3,7 +3,8 @@
 
 : "${root:?}" "${cache:?}"
 readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4 old_client_version=2.8.2
-readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard libfaketime)
+readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard libfaketime
+  libsasl2-modules-gssapi-mit python3-gssapi)
 
 # Exports TIDEMARK_KAFKA_CLIENTS: a directory with the jars of each kafka-VERSION, the old client's in kafka-clients-VERSION, and kafkajs-VERSION.
 # With -Pslow it also has kafka-apps-VERSION, which adds Streams and a logger.

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ public final class KafkaCluster implements Cluster {
     private final Path directory;
     private final int brokers;
     private final Kind kind;
+    private final List<String> jvmOptions;
     private final Map<Integer, Process> processes = new TreeMap<>();
     /** The controller's or ZooKeeper's, then each broker's, then each broker's for SCRAM. */
     private final List<Integer> ports;
@@ -42,6 +44,12 @@ public final class KafkaCluster implements Cluster {
     }
 
     public KafkaCluster(Path directory, int brokers, Kind kind, Map<String, String> settings) {
+        this(directory, brokers, kind, settings, List.of());
+    }
+
+    /** @param jvmOptions of the servers; they override the defaults */
+    public KafkaCluster(Path directory, int brokers, Kind kind, Map<String, String> settings, List<String> jvmOptions) {
+        this.jvmOptions = jvmOptions;
         this.directory = directory;
         this.brokers = brokers;
         this.kind = kind;
@@ -147,9 +155,11 @@ public final class KafkaCluster implements Cluster {
 
     private void launch(int id, String mainClass) throws IOException {
         String version = kind == Kind.OLDEST_WITH_ZOOKEEPER ? Clients.OLDEST : Clients.NEWEST;
+        List<String> command = new ArrayList<>(Clients.kafka(version, mainClass, file(id).toString()));
+        command.addAll(command.indexOf("-cp"), jvmOptions);
         processes.put(
                 id,
-                new ProcessBuilder(Clients.kafka(version, mainClass, file(id).toString()))
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(
                                 home(id).resolve("out.log").toFile()))
