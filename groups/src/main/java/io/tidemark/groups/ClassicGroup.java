@@ -15,7 +15,6 @@ import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Response.Joined;
 import io.tidemark.groups.Response.JoinedMember;
 import io.tidemark.groups.Response.Left;
-import io.tidemark.groups.Response.MemberIdRequired;
 import io.tidemark.groups.Response.Synced;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.model.SafetyRule;
@@ -27,7 +26,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The classic protocol: members join, their leader assigns, and all sync. A generation is stored when it gets its assignment or becomes
  * empty. A rebalance in progress is not stored, so after a failover the group continues from the last stored generation.
  */
-final class ClassicGroup extends Group {
-    private static final int MAX_PROTOCOLS = 32;
-    private static final Failed REJOIN =
-            new Failed(GroupError.REBALANCE_IN_PROGRESS, "the group is rebalancing; join again");
-
+final class ClassicGroup extends Group implements ClassicHost {
     private static final class Member {
         String id;
         ClassicMember value;
@@ -63,9 +57,7 @@ final class ClassicGroup extends Group {
     }
 
     private final SortedMap<String, Member> members = new TreeMap<>();
-
-    /** Ids that were given out with MEMBER_ID_REQUIRED and have not joined yet. */
-    private final SortedSet<String> pending = new TreeSet<>();
+    private final PendingIds pending = new PendingIds(this);
 
     private GroupState state = GroupState.EMPTY;
     private int generation;
@@ -91,29 +83,32 @@ final class ClassicGroup extends Group {
         stored.classicMembers().forEach((id, value) -> members.put(id, new Member(id, value)));
         members.values().forEach(this::renewSession);
         state = members.isEmpty() ? GroupState.EMPTY : GroupState.STABLE;
-        if (!members.isEmpty() && !shard.rules.keeps(SafetyRule.LOAD_KEEPS_GENERATION)) {
+        // Only a leader notices new partitions, and a group that was converted has none yet.
+        boolean needsLeader = leader.isEmpty() && shard.rules.keeps(SafetyRule.LEADERLESS_LOAD_REBALANCES);
+        if (!members.isEmpty() && (needsLeader || !shard.rules.keeps(SafetyRule.LOAD_KEEPS_GENERATION))) {
             prepareRebalance();
         }
     }
 
-    @Override
-    void discard() {
-        List.copyOf(pending).forEach(this::removePending);
+    /** Continues a group that {@link Conversion} has just stored as classic. */
+    void takeOver() {
+        resume();
+        prepareRebalance();
     }
 
-    void join(Join request) {
+    @Override
+    void discard() {
+        pending.clear();
+        members.values().forEach(member -> respond(member, REJOIN));
+    }
+
+    @Override
+    public void join(Join request) {
         String id = request.member().memberId();
         String instanceId = request.member().instanceId();
-        int sessionMs = request.sessionTimeoutMs();
-        int rebalanceMs = request.rebalanceTimeoutMs() < 0 ? sessionMs : request.rebalanceTimeoutMs();
-        Refusal.unless(
-                request.protocols().size() <= MAX_PROTOCOLS,
-                GroupError.INVALID_REQUEST,
-                "a member may list at most " + MAX_PROTOCOLS + " protocols");
         TopicSharing sharing = new TopicSharing(stored, members.size());
-        ClassicMember value = new ClassicMember(
-                request.client(), instanceId, sessionMs, rebalanceMs, sharing.share(request.protocols()), Bytes.EMPTY);
-        boolean isPending = instanceId == null && pending.contains(id);
+        ClassicMember value = ClassicJoins.memberOf(request, sharing);
+        boolean isPending = pending.contains(request.member());
         Member known = id.isEmpty() || isPending ? byInstance(instanceId) : member(request.member());
         checkJoin(request, value, known);
         shard.memory.checkGrowth(Footprint.of(value) - (known == null ? 0 : Footprint.of(known.value)));
@@ -128,7 +123,7 @@ final class ClassicGroup extends Group {
         } else if (known != null) {
             rejoin(known, request, value);
         } else if (isPending) {
-            removePending(id);
+            pending.remove(id);
             add(id, request, value);
         } else {
             admit(request, value, getsOnlyAnId);
@@ -139,54 +134,25 @@ final class ClassicGroup extends Group {
     }
 
     private void checkJoin(Join request, ClassicMember value, @Nullable Member known) {
-        int min = shard.settings.minSessionTimeoutMs();
-        int max = shard.settings.maxSessionTimeoutMs();
-        Refusal.unless(
-                value.sessionTimeoutMs() >= min && value.sessionTimeoutMs() <= max,
-                GroupError.INVALID_SESSION_TIMEOUT,
-                "the session timeout must be between " + min + " and " + max + " ms");
-        checkId("instance id", value.instanceId());
-        checkId("protocol type", request.protocolType());
-        value.protocols().forEach(p -> checkId("protocol name", p.name()));
-        checkMemberSize(value.size());
-        Refusal.unless(
-                !request.protocolType().isEmpty()
-                        && (isEmpty() || request.protocolType().equals(protocolType)),
-                GroupError.INCONSISTENT_GROUP_PROTOCOL,
-                "the protocol type is empty or differs from the group's");
+        ClassicJoins.check(this, request, value);
         List<ClassicMember> all = valuesWith(known, value);
-        Refusal.unless(
-                value.protocols().stream().anyMatch(p -> isCommon(p.name(), all)),
-                GroupError.INCONSISTENT_GROUP_PROTOCOL,
-                "the member lists no protocol that all other members support");
+        var unused = ClassicJoins.preferred(value.protocols(), name -> isCommon(name, all));
     }
 
     private void admit(Join request, ClassicMember value, boolean getsOnlyAnId) {
-        String id = newMemberId(request);
+        String id = ClassicJoins.newMemberId(request, shard.now);
         renameStored(id, value, false);
         if (!(stored.head() instanceof ClassicHead)) {
             protocolType = request.protocolType();
             storeEmpty();
         }
         if (getsOnlyAnId) {
-            pending.add(id);
-            shard.memory.charge(stored, Footprint.PENDING_MEMBER);
+            pending.giveOut(id, request);
             // An idle group is evicted only after its newest pending member.
-            shard.setIdle(stored, id, true);
             shard.setIdle(stored, "", members.isEmpty() && stored.isBare());
-            schedule(Timers.Kind.PENDING_MEMBER, id, value.sessionTimeoutMs());
-            reply(request.token(), new MemberIdRequired(id));
         } else {
             add(id, request, value);
         }
-    }
-
-    /** Starts with the instance or client id, as in Kafka, so that operators can recognize the member. */
-    private String newMemberId(Join request) {
-        String name = Objects.requireNonNullElse(
-                request.member().instanceId(), request.client().id());
-        int end = name.offsetByCodePoints(0, Math.min(255, name.codePointCount(0, name.length())));
-        return name.substring(0, end) + "-" + shard.now.memberIds().get();
     }
 
     private void add(String id, Join request, ClassicMember value) {
@@ -231,7 +197,7 @@ final class ClassicGroup extends Group {
         boolean keepsAssignment = state == GroupState.STABLE
                 && elect(valuesWith(member, value)).equals(protocol)
                 && Objects.equals(topicsOf(member.value), topicsOf(value));
-        String id = newMemberId(request);
+        String id = ClassicJoins.newMemberId(request, shard.now);
         renameStored(id, value, keepsAssignment);
         String oldLeader = leader;
         detach(member, Refusal.fencedInstance().response());
@@ -381,11 +347,13 @@ final class ClassicGroup extends Group {
                 .toList();
     }
 
-    void sync(Sync request) {
+    @Override
+    public void sync(Sync request) {
         Member member = member(request.member(), request.generation());
+        // Without a leader the members were guests, each of which may have been given another protocol.
         Refusal.unless(
                 (request.protocolType() == null || protocolType.equals(request.protocolType()))
-                        && (request.protocol() == null || protocol.equals(request.protocol())),
+                        && (request.protocol() == null || leader.isEmpty() || protocol.equals(request.protocol())),
                 GroupError.INCONSISTENT_GROUP_PROTOCOL,
                 "the protocol differs from the group's");
         if (state == GroupState.PREPARING_REBALANCE) {
@@ -432,7 +400,8 @@ final class ClassicGroup extends Group {
         state = GroupState.STABLE;
     }
 
-    Response heartbeat(Heartbeat request) {
+    @Override
+    public Response heartbeat(Heartbeat request) {
         renewSession(member(request.member(), request.generation()));
         return state == GroupState.PREPARING_REBALANCE ? REJOIN : new Done();
     }
@@ -442,7 +411,7 @@ final class ClassicGroup extends Group {
         boolean hasLostMember = false;
         for (Identity who : request.members()) {
             try {
-                if (!removePending(who.memberId())) {
+                if (!pending.remove(who.memberId())) {
                     Member named = who.memberId().isEmpty() ? byInstance(who.instanceId()) : null;
                     detach(
                             named != null ? named : member(who),
@@ -507,19 +476,10 @@ final class ClassicGroup extends Group {
         chargeUnstored(member, 0);
     }
 
-    void dropPending(String id) {
-        removePending(id);
+    @Override
+    public void dropPending(String id) {
+        pending.remove(id);
         completeJoinIfReady();
-    }
-
-    private boolean removePending(String id) {
-        cancel(Timers.Kind.PENDING_MEMBER, id);
-        boolean wasPending = pending.remove(id);
-        if (wasPending) {
-            shard.memory.charge(stored, -Footprint.PENDING_MEMBER);
-            shard.setIdle(stored, id, false);
-        }
-        return wasPending;
     }
 
     /** A member cannot send heartbeats while it waits for a response, so its session does not run. */

@@ -7,6 +7,7 @@ import io.tidemark.groups.GroupEvent.Identity;
 import io.tidemark.groups.GroupEvent.Leave;
 import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.Guest;
 import io.tidemark.groups.GroupRecord.Ownership;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.GroupRecord.Subscription;
@@ -16,6 +17,7 @@ import io.tidemark.groups.Response.Left;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.Topics.Topic;
 import io.tidemark.groups.assign.Assignor;
+import io.tidemark.groups.shell.ShardWriter.Entry;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -40,6 +42,13 @@ final class ConsumerGroup extends Group {
     private static final Subscription NO_SUBSCRIPTION =
             new Subscription(Collections.emptySortedSet(), ResolvedPattern.NONE, null);
 
+    /** Gives a member's next ownership, once its target is current. An epoch above the target's becomes the group's. */
+    interface Step {
+        Ownership next(ConsumerMember member, int targetEpoch);
+    }
+
+    final ClassicGuests guests = new ClassicGuests(this);
+
     /** The version of the topics that the target is known to match; it spares a steady heartbeat the scan of all members. */
     private long checkedTopicsVersion = -1;
 
@@ -62,6 +71,11 @@ final class ConsumerGroup extends Group {
         }
     }
 
+    @Override
+    void discard() {
+        guests.discard();
+    }
+
     Response heartbeat(ConsumerHeartbeat request) {
         check(request);
         if (request.epoch() == ConsumerHeartbeat.JOIN) {
@@ -80,14 +94,19 @@ final class ConsumerGroup extends Group {
                 GroupError.FENCED_MEMBER_EPOCH,
                 "the member epoch is not current; give up all partitions and join again");
         // A member is alive even if it gets an error and must retry.
-        renewSession(id);
-        return advance(id, id, member, request);
+        renewSession(id, member);
+        return respond(id, id, member, request);
     }
 
     private void check(ConsumerHeartbeat request) {
         checkId("member id", request.member().memberId());
         checkId("instance id", request.member().instanceId());
         checkId("rack id", request.rackId());
+        ConsumerMember known = stored.consumerMembers().get(request.member().memberId());
+        Refusal.unless(
+                (known == null || !known.isGuest()) && !guests.isPending(request.member().memberId()),
+                GroupError.INVALID_REQUEST,
+                "the member id is that of a member with group.protocol=classic");
         Refusal.unless(
                 request.epoch() >= ConsumerHeartbeat.LEAVE_TEMPORARILY,
                 GroupError.INVALID_REQUEST,
@@ -116,18 +135,20 @@ final class ConsumerGroup extends Group {
                     Objects.equals(known.instanceId(), instanceId),
                     GroupError.INVALID_REQUEST,
                     "a member cannot change its instance id");
-            return advance(id, id, known, request);
+            return respond(id, id, known, request);
         }
         Map.Entry<String, ConsumerMember> predecessor = byInstance(instanceId);
         if (predecessor != null && shard.rules.keeps(SafetyRule.INSTANCE_HAS_ONE_MEMBER)) {
+            // A static member of the classic protocol never says that it leaves.
             Refusal.unless(
-                    predecessor.getValue().ownership().epoch() == ConsumerHeartbeat.LEAVE_TEMPORARILY,
+                    predecessor.getValue().isGuest()
+                            || predecessor.getValue().ownership().epoch() == ConsumerHeartbeat.LEAVE_TEMPORARILY,
                     GroupError.UNRELEASED_INSTANCE_ID,
                     "a member with this instance id is still in the group");
-            return advance(id, predecessor.getKey(), predecessor.getValue(), request);
+            return respond(id, predecessor.getKey(), predecessor.getValue(), request);
         }
         checkRoom(stored.consumerMembers().size(), shard.settings.maxConsumerMembers());
-        return advance(
+        return respond(
                 id,
                 id,
                 new ConsumerMember(
@@ -141,45 +162,12 @@ final class ConsumerGroup extends Group {
                 request);
     }
 
-    /** Computes all changes first and writes them together, so that a refusal changes nothing. */
-    private Response advance(String id, String oldId, ConsumerMember old, ConsumerHeartbeat request) {
+    private Response respond(String id, String oldId, ConsumerMember old, ConsumerHeartbeat request) {
         TopicSharing sharing = new TopicSharing(stored, stored.consumerMembers().size());
-        ConsumerMember member = updated(old, request, sharing);
-        SortedMap<String, ConsumerMember> changed = new TreeMap<>();
-        ConsumerHead head = head();
-        boolean isChanged = !stored.consumerMembers().containsKey(oldId)
-                || !old.subscription().asksForSameAs(member.subscription());
-        boolean checksTarget =
-                isChanged || head.epoch() != head.targetEpoch() || checkedTopicsVersion != shard.topicsVersion;
-        if (checksTarget) {
-            if (!isChanged && targetRefusal != null && shard.now.monotonicMs() < targetRetryAtMs) {
-                throw targetRefusal;
-            }
-            changed.putAll(stored.consumerMembers());
-            changed.remove(oldId);
-            changed.put(id, member);
-            if (isChanged) {
-                applyPatterns(request.groupPatterns(), changed, sharing);
-            }
-            head = retarget(changed, isChanged);
-            member = Objects.requireNonNull(changed.get(id));
-        }
-        Ownership next = Reconciliation.next(member, head.targetEpoch(), request, stored::isOwned, shard.rules);
-        member = member.with(member.target(), next);
-        changed.put(id, member);
-        try {
-            store(head, changed, id.equals(oldId) ? null : oldId, sharing);
-        } catch (Refusal refusal) {
-            if (checksTarget && !isChanged) {
-                targetRefusal = refusal;
-                targetRetryAtMs = shard.now.monotonicMs() + timing().heartbeatIntervalMs();
-            }
-            throw refusal;
-        }
-        if (isChanged) {
-            deleteUnusedLists();
-        }
-        checkedTopicsVersion = shard.topicsVersion;
+        Step step = (each, epoch) -> Reconciliation.next(each, epoch, request, stored::isOwned, shard.rules);
+        ConsumerMember member =
+                advance(id, oldId, updated(old, request, sharing), sharing, request.groupPatterns(), step);
+        Ownership next = member.ownership();
         ConsumerTiming timing = renewTimers(id, old.ownership(), member);
         // A full request follows an error or a timeout, so the member may have missed its assignment (KAFKA-16367).
         boolean sendsAssignment = isFull(request)
@@ -191,6 +179,57 @@ final class ConsumerGroup extends Group {
                 timing.sessionTimeoutMs(),
                 timing.heartbeatIntervalMs(),
                 sendsAssignment ? new TreeSet<>(next.assigned().keySet()) : null);
+    }
+
+    /**
+     * Stores a member in place of {@code oldId}, with new targets for all if they are due, and returns it. Computes all changes first and
+     * writes them together, so that a refusal changes nothing.
+     */
+    ConsumerMember advance(
+            String id,
+            String oldId,
+            ConsumerMember updated,
+            TopicSharing sharing,
+            List<ResolvedPattern> patterns,
+            Step step) {
+        ConsumerMember old = stored.consumerMembers().get(oldId);
+        ConsumerMember member = updated;
+        SortedMap<String, ConsumerMember> changed = new TreeMap<>();
+        ConsumerHead head = head();
+        boolean isChanged = old == null || !old.subscription().asksForSameAs(member.subscription());
+        boolean checksTarget =
+                isChanged || head.epoch() != head.targetEpoch() || checkedTopicsVersion != shard.topicsVersion;
+        if (checksTarget) {
+            if (!isChanged && targetRefusal != null && shard.now.monotonicMs() < targetRetryAtMs) {
+                throw targetRefusal;
+            }
+            changed.putAll(stored.consumerMembers());
+            changed.remove(oldId);
+            changed.put(id, member);
+            if (isChanged) {
+                applyPatterns(patterns, changed, sharing);
+            }
+            head = retarget(changed, isChanged);
+            member = Objects.requireNonNull(changed.get(id));
+        }
+        boolean isNewTarget = head.targetEpoch() != head().targetEpoch();
+        member = member.with(member.target(), step.next(member, head.targetEpoch()));
+        changed.put(id, member);
+        try {
+            store(head.atLeast(member.ownership().epoch()), changed, id.equals(oldId) ? null : oldId, sharing);
+        } catch (Refusal refusal) {
+            if (checksTarget && !isChanged) {
+                targetRefusal = refusal;
+                targetRetryAtMs = shard.now.monotonicMs() + timing().heartbeatIntervalMs();
+            }
+            throw refusal;
+        }
+        if (isChanged) {
+            deleteUnusedLists();
+        }
+        checkedTopicsVersion = shard.topicsVersion;
+        shard.rebalances += isNewTarget ? 1 : 0;
+        return member;
     }
 
     /** A new topic reaches all members in one epoch. Otherwise the first to send a heartbeat would get all its partitions, and lose most again. */
@@ -225,11 +264,9 @@ final class ConsumerGroup extends Group {
         if (!records.isEmpty()) {
             records.addAll(0, sharing.newLists());
         }
-        boolean isNewTarget = head.targetEpoch() != head().targetEpoch();
         shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
-        shard.rebalances += isNewTarget ? 1 : 0;
         if (replacedId != null) {
-            cancel(Timers.Kind.SESSION, replacedId);
+            forget(replacedId);
         }
     }
 
@@ -315,19 +352,21 @@ final class ConsumerGroup extends Group {
     }
 
     /** Returns the timing that it applied; the group's may change at any moment, and the member must learn this one. */
-    private ConsumerTiming renewSession(String id) {
+    ConsumerTiming renewSession(String id, ConsumerMember member) {
         ConsumerTiming timing = timing();
-        schedule(Timers.Kind.SESSION, id, timing.sessionTimeoutMs());
+        Guest guest = member.guest();
+        schedule(Timers.Kind.SESSION, id, guest == null ? timing.sessionTimeoutMs() : guest.sessionTimeoutMs());
         return timing;
     }
 
     private ConsumerTiming renewTimers(String id, Ownership before, ConsumerMember member) {
-        if (member.ownership().revoking().isEmpty()) {
+        // A guest's time runs from the heartbeat that tells it to join.
+        if (member.ownership().revoking().isEmpty() || member.isGuest()) {
             cancel(Timers.Kind.REVOCATION, id);
         } else if (!member.ownership().revoking().equals(before.revoking())) {
             schedule(Timers.Kind.REVOCATION, id, member.rebalanceTimeoutMs());
         }
-        return renewSession(id);
+        return renewSession(id, member);
     }
 
     private void leave(String id, ConsumerMember member, int epoch) {
@@ -344,7 +383,7 @@ final class ConsumerGroup extends Group {
         renewTimers(id, member.ownership(), away);
     }
 
-    /** LeaveGroup, with which an administrator removes static members. */
+    /** LeaveGroup, with which a guest leaves, or an administrator removes static members. */
     Response leave(Leave request) {
         List<GroupError> errors = new ArrayList<>();
         for (Identity who : request.members()) {
@@ -352,8 +391,12 @@ final class ConsumerGroup extends Group {
                 Map.Entry<String, ConsumerMember> named =
                         who.memberId().isEmpty() ? byInstance(who.instanceId()) : null;
                 String id = named == null ? who.memberId() : named.getKey();
-                member(new Identity(id, who.instanceId()));
-                remove(id);
+                if (guests.isPending(id)) {
+                    guests.dropPending(id);
+                } else {
+                    member(new Identity(id, who.instanceId()));
+                    remove(id);
+                }
                 errors.add(GroupError.NONE);
             } catch (Refusal refusal) {
                 errors.add(refusal.error);
@@ -370,6 +413,11 @@ final class ConsumerGroup extends Group {
                 head.epoch() + 1, head.targetEpoch(), head.assignor(), head.topicsHash(), emptySinceMs);
         shard.writeOrRefuse(stored, List.of(memberRecord(id, null), headRecord(next)), GroupError.UNKNOWN_SERVER_ERROR);
         deleteUnusedLists();
+        forget(id);
+    }
+
+    private void forget(String id) {
+        guests.forget(id);
         cancel(Timers.Kind.SESSION, id);
         cancel(Timers.Kind.REVOCATION, id);
     }
@@ -379,6 +427,8 @@ final class ConsumerGroup extends Group {
         // Timers of other kinds are left over from when the group was classic.
         if (timer.kind() == Timers.Kind.SESSION || timer.kind() == Timers.Kind.REVOCATION) {
             remove(timer.memberId());
+        } else if (timer.kind() == Timers.Kind.PENDING_MEMBER) {
+            guests.dropPending(timer.memberId());
         }
     }
 
@@ -396,7 +446,11 @@ final class ConsumerGroup extends Group {
                 && epoch <= held.epoch()
                 && ((epoch == held.epoch() && !mayHaveReleasedInEpoch(member))
                         || request.offsets().keySet().stream().allMatch(p -> heldSince(held, p, epoch)));
-        Refusal.unless(isValid, GroupError.STALE_MEMBER_EPOCH, "the member epoch is not current");
+        GroupError stale = member.isGuest() ? GroupError.ILLEGAL_GENERATION : GroupError.STALE_MEMBER_EPOCH;
+        Refusal.unless(isValid, stale, "the member epoch is not current");
+        if (member.isGuest()) {
+            renewSession(request.member().memberId(), member);
+        }
     }
 
     /**
@@ -404,7 +458,7 @@ final class ConsumerGroup extends Group {
      * holds a deleted or unsubscribed topic is exempt: it commits by name, and would retry a refusal until it is fenced.
      */
     private boolean mayHaveReleasedInEpoch(ConsumerMember member) {
-        if (member.ownership().revoking().isEmpty()) {
+        if (member.ownership().revoking().isEmpty() || member.isGuest()) {
             return false;
         }
         SortedMap<TopicId, Integer> current =
@@ -440,7 +494,7 @@ final class ConsumerGroup extends Group {
         }
     }
 
-    private ConsumerMember member(Identity who) {
+    ConsumerMember member(Identity who) {
         ConsumerMember member = stored.consumerMembers().get(who.memberId());
         if (member != null && (who.instanceId() == null || Objects.equals(who.instanceId(), member.instanceId()))) {
             return member;
@@ -448,7 +502,7 @@ final class ConsumerGroup extends Group {
         throw byInstance(who.instanceId()) == null ? Refusal.unknownMember() : Refusal.fencedInstance();
     }
 
-    private Map.@Nullable Entry<String, ConsumerMember> byInstance(@Nullable String instanceId) {
+    Map.@Nullable Entry<String, ConsumerMember> byInstance(@Nullable String instanceId) {
         return instanceId == null
                 ? null
                 : stored.consumerMembers().entrySet().stream()
@@ -470,8 +524,7 @@ final class ConsumerGroup extends Group {
 
     @Override
     Stream<SortedSet<String>> topicSets() {
-        return stored.consumerMembers().values().stream()
-                .flatMap(member -> member.subscription().topicSets());
+        return stored.consumerMembers().values().stream().flatMap(ConsumerMember::topicSets);
     }
 
     @Override
@@ -489,7 +542,8 @@ final class ConsumerGroup extends Group {
             return GroupState.ASSIGNING;
         }
         boolean isStable = stored.consumerMembers().values().stream()
-                .allMatch(m -> m.ownership().epoch() == head.epoch()
+                .allMatch(m -> (m.isGuest() || m.ownership().epoch() == head.epoch())
+                        && m.ownership().revoking().isEmpty()
                         && m.ownership().assigned().keySet().equals(m.target()));
         return isStable ? GroupState.STABLE : GroupState.RECONCILING;
     }

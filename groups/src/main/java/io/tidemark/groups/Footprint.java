@@ -49,10 +49,7 @@ public final class Footprint {
                     .sum();
             return MEMBER + 2 * member.size() + TOPIC_NAME * names;
         } else if (value instanceof ConsumerMember member) {
-            long names = member.subscription()
-                    .topicSets()
-                    .mapToLong(Footprint::ownNames)
-                    .sum();
+            long names = member.topicSets().mapToLong(Footprint::ownNames).sum();
             return MEMBER + 4 * member.size() + TOPIC_NAME * names;
         } else if (value instanceof ShareRecords.ShareMember member) {
             return MEMBER + 2 * member.size() + TOPIC_NAME * member.topics().size();

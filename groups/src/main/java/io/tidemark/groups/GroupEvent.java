@@ -10,6 +10,8 @@ import io.tidemark.model.internal.GroupCopy;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The input of a {@link GroupShard}. The caller has authorized each request and routed it to the shard of its groups. */
@@ -35,6 +37,7 @@ public sealed interface GroupEvent {
      * @param rebalanceTimeoutMs negative (version 0) means the session timeout
      * @param requiresMemberId from version 4
      * @param canSkipAssignment from version 9
+     * @param seesTopics whether the sender may describe all topics that it subscribes to; the coordinator assigns no others
      */
     record Join(
             long token,
@@ -46,8 +49,32 @@ public sealed interface GroupEvent {
             String protocolType,
             List<Protocol> protocols,
             boolean requiresMemberId,
-            boolean canSkipAssignment)
-            implements GroupRequest {}
+            boolean canSkipAssignment,
+            boolean seesTopics)
+            implements GroupRequest {
+        /** As a transport gives it to the request layer. */
+        public Join(
+                long token,
+                String group,
+                Identity member,
+                Client client,
+                int sessionTimeoutMs,
+                int rebalanceTimeoutMs,
+                String protocolType,
+                List<Protocol> protocols,
+                boolean requiresMemberId,
+                boolean canSkipAssignment) {
+            this(token, group, member, client, sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, requiresMemberId, canSkipAssignment, true);
+        }
+
+        /** From a sender that may describe only these topics. */
+        public Join seeing(Predicate<String> isVisible) {
+            boolean seesAll = TopicSharing.union(protocols.stream().flatMap(each -> Stream.ofNullable(each.topics())))
+                    .stream()
+                    .allMatch(isVisible);
+            return new Join(token, group, member, client, sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, requiresMemberId, canSkipAssignment, seesAll);
+        }
+    }
 
     /** SyncGroup: gets {@link Response.Synced}. Only the leader's assignments count. */
     record Sync(

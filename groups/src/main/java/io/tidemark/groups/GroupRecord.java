@@ -139,7 +139,7 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         long emptySinceMs();
     }
 
-    /** The last generation that got an assignment, or became empty. Protocol and leader of an empty group are empty strings. */
+    /** The last generation that got an assignment, or became empty. Protocol and leader of an empty group are empty strings, as is the leader of one that has just become classic. */
     public record ClassicHead(int epoch, String protocolType, String protocol, String leader, long emptySinceMs)
             implements Head {
         @Override
@@ -159,6 +159,11 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         @Override
         public long size() {
             return 48 + sizeOf(assignor);
+        }
+
+        /** The same targets, in an epoch that is not below this one. They must be current. */
+        ConsumerHead atLeast(int next) {
+            return next <= epoch ? this : new ConsumerHead(next, next, assignor, topicsHash, emptySinceMs);
         }
     }
 
@@ -362,7 +367,18 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         }
     }
 
-    /** A member of a KIP-848 group. */
+    /** What a KIP-848 group keeps of a member that speaks the classic protocol, as in a {@link ClassicMember}. */
+    public record Guest(int sessionTimeoutMs, List<Protocol> protocols) {
+        long size() {
+            return 16 + protocols.stream().mapToLong(Protocol::size).sum();
+        }
+    }
+
+    /**
+     * A member of a KIP-848 group.
+     *
+     * @param guest null unless it speaks the classic protocol
+     */
     public record ConsumerMember(
             Client client,
             @Nullable String instanceId,
@@ -370,23 +386,62 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
             int rebalanceTimeoutMs,
             Subscription subscription,
             SortedSet<PartitionId> target,
-            Ownership ownership)
+            Ownership ownership,
+            @Nullable Guest guest)
             implements Value {
+        /** One that speaks KIP-848. */
+        public ConsumerMember(
+                Client client,
+                @Nullable String instanceId,
+                @Nullable String rackId,
+                int rebalanceTimeoutMs,
+                Subscription subscription,
+                SortedSet<PartitionId> target,
+                Ownership ownership) {
+            this(client, instanceId, rackId, rebalanceTimeoutMs, subscription, target, ownership, null);
+        }
+
+        public boolean isGuest() {
+            return guest != null;
+        }
+
+        /** None unless it is a guest. */
+        List<Protocol> protocols() {
+            return guest == null ? List.of() : guest.protocols();
+        }
+
+        Stream<SortedSet<String>> topicSets() {
+            return Stream.concat(
+                    subscription.topicSets(), protocols().stream().flatMap(each -> Stream.ofNullable(each.topics())));
+        }
+
+        /** With the instance id and the partitions of the other. */
+        ConsumerMember inPlaceOf(ConsumerMember old) {
+            return new ConsumerMember(
+                    client, old.instanceId, rackId, rebalanceTimeoutMs, subscription, old.target, old.ownership, guest);
+        }
+
+        ConsumerMember withProtocols(List<Protocol> next) {
+            Guest changed = guest == null ? null : new Guest(guest.sessionTimeoutMs(), next);
+            return new ConsumerMember(
+                    client, instanceId, rackId, rebalanceTimeoutMs, subscription, target, ownership, changed);
+        }
+
         @Override
         public long size() {
             long partitions = (long) target.size()
                     + ownership.assigned().size()
                     + ownership.revoking().size();
-            long fixed = ownership.grantedAt() == 0 ? 64 : 76;
+            long fixed = (ownership.grantedAt() == 0 ? 64 : 76) + (guest == null ? 0 : guest.size());
             return fixed + client.size() + sizeOf(instanceId) + sizeOf(rackId) + subscription.size() + 40 * partitions;
         }
 
         ConsumerMember with(Subscription next) {
-            return new ConsumerMember(client, instanceId, rackId, rebalanceTimeoutMs, next, target, ownership);
+            return new ConsumerMember(client, instanceId, rackId, rebalanceTimeoutMs, next, target, ownership, guest);
         }
 
         ConsumerMember with(SortedSet<PartitionId> nextTarget, Ownership next) {
-            return new ConsumerMember(client, instanceId, rackId, rebalanceTimeoutMs, subscription, nextTarget, next);
+            return new ConsumerMember(client, instanceId, rackId, rebalanceTimeoutMs, subscription, nextTarget, next, guest);
         }
     }
 

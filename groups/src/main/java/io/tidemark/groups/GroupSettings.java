@@ -29,7 +29,8 @@ public record GroupSettings(
         int maxMemberBytes,
         int maxOffsetMetadataBytes,
         int maxBatchBytes,
-        long maxHeapBytes) {
+        long maxHeapBytes,
+        Migration migration) {
     /** Of a group, member, instance or rack id, and of a protocol's type or name, in characters. */
     public static final int MAX_ID_LENGTH = 1024;
 
@@ -49,7 +50,8 @@ public record GroupSettings(
             1 << 20,
             4096,
             8 << 20,
-            128 << 20);
+            128 << 20,
+            Migration.BIDIRECTIONAL);
 
     public GroupSettings {
         if (maxBatchBytes < MIN_BATCH_BYTES) {
@@ -75,6 +77,7 @@ public record GroupSettings(
                 maxMemberBytes,
                 maxOffsetMetadataBytes,
                 Math.max(MIN_BATCH_BYTES, Math.min(maxBatchBytes, bytes)),
-                maxHeapBytes);
+                maxHeapBytes,
+                migration);
     }
 }

@@ -45,6 +45,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Decides for the groups of one partition of the offsets topic. Mutable, and confined to one thread. */
 public final class GroupShard {
@@ -338,13 +339,13 @@ public final class GroupShard {
             checkReadable(request.group());
         }
         if (request instanceof Join join) {
-            ClassicGroup group = classicForJoin(join);
+            Group group = groupForJoin(join);
             if (!heldJoins.holds(group, join)) {
-                group.join(join);
+                hostOf(group).join(join);
                 register(group);
             }
         } else if (request instanceof Sync sync) {
-            classic(sync.group()).sync(sync);
+            hostOf(groups.get(sync.group())).sync(sync);
         } else {
             shard.reply(new Reply(request.token(), respond(request), List.of(request.group()), false));
         }
@@ -353,16 +354,14 @@ public final class GroupShard {
     private Response respond(GroupRequest request) {
         String id = request.group();
         if (request instanceof Heartbeat heartbeat) {
-            return classic(id).heartbeat(heartbeat);
+            return classicHeartbeat(heartbeat);
         } else if (request instanceof Leave leave) {
             Group group = findOrEmpty(id);
             return group instanceof ConsumerGroup consumers
                     ? consumers.leave(leave)
                     : ((ClassicGroup) group).leave(leave);
         } else if (request instanceof ConsumerHeartbeat heartbeat) {
-            ConsumerGroup group = consumerFor(heartbeat);
-            heldJoins.check(group, heartbeat);
-            return update(group, () -> group.heartbeat(heartbeat));
+            return consumerHeartbeat(heartbeat);
         } else if (request instanceof CommitOffsets commit) {
             Group group = commit.epoch() < 0 ? findOrCreate(id) : existing(id);
             heldJoins.onCommit(group, commit);
@@ -444,32 +443,42 @@ public final class GroupShard {
         }
     }
 
-    private ClassicGroup classicForJoin(Join request) {
+    private Group groupForJoin(Join request) {
         checkNamed(request.group());
         Group group =
                 request.member().memberId().isEmpty() ? findOrCreate(request.group()) : findOrEmpty(request.group());
-        if (group instanceof ClassicGroup classic) {
-            return classic;
-        }
-        Refusal.unless(
-                group.isEmpty(),
-                GroupError.INCONSISTENT_GROUP_PROTOCOL,
-                "the group has members with group.protocol=consumer");
-        return new ClassicGroup(group.stored, shard);
+        return group instanceof ClassicGroup || !group.isEmpty() ? group : new ClassicGroup(group.stored, shard);
     }
 
-    private ConsumerGroup consumerFor(ConsumerHeartbeat request) {
+    private static ClassicHost hostOf(@Nullable Group group) {
+        if (group instanceof ClassicGroup classic) {
+            return classic;
+        } else if (group instanceof ConsumerGroup consumers) {
+            return consumers.guests;
+        }
+        throw Refusal.unknownMember();
+    }
+
+    /** However the last member of KIP-848 went, a guest's heartbeat follows, so only that converts a group back. */
+    private Response classicHeartbeat(Heartbeat request) {
+        Group group = groups.get(request.group());
+        Response response = hostOf(group).heartbeat(request);
+        Optional<ClassicGroup> converted =
+                group instanceof ConsumerGroup consumers ? Conversion.back(consumers) : Optional.empty();
+        converted.ifPresent(this::register);
+        return converted.isPresent() ? ClassicHost.REJOIN : response;
+    }
+
+    private Response consumerHeartbeat(ConsumerHeartbeat request) {
         checkNamed(request.group());
         boolean joins = request.epoch() == ConsumerHeartbeat.JOIN;
         Group group = joins ? findOrCreate(request.group()) : findOrEmpty(request.group());
-        if (group instanceof ConsumerGroup consumers) {
-            return consumers;
-        }
-        Refusal.unless(
-                !joins || group.isEmpty(),
-                GroupError.GROUP_ID_NOT_FOUND,
-                "the group has members with group.protocol=classic");
-        return new ConsumerGroup(group.stored, shard);
+        heldJoins.check(group, request);
+        ConsumerGroup next = group instanceof ConsumerGroup same ? same : new ConsumerGroup(group.stored, shard);
+        Supplier<Response> heartbeat = () -> update(next, () -> next.heartbeat(request));
+        return joins && group instanceof ClassicGroup && !group.isEmpty()
+                ? shard.writeFor(group.stored, Conversion.forward(group), heartbeat)
+                : heartbeat.get();
     }
 
     /** Offsets may be stored under the empty group id, as in Kafka, but nobody may join it. */
@@ -567,7 +576,7 @@ public final class GroupShard {
                 delete(key.group());
             }
         } else {
-            classic(key.group()).dropPending(key.memberId());
+            hostOf(groups.get(key.group())).dropPending(key.memberId());
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,28 @@ final class Reconciliation {
         // The request's epoch is the last one that the member is known to have, however many responses are lost.
         int previousEpoch = current.epoch() == targetEpoch ? current.previousEpoch() : request.epoch();
         return new Ownership(targetEpoch, previousEpoch, assigned, Collections.emptySortedMap());
+    }
+
+    /**
+     * A guest's ownership after a join. Any change gives it a new epoch, if need be one above the target's: its heartbeats report only that
+     * number, so nothing else would show that it has missed the change, as after a join that arrived late.
+     */
+    static Ownership ofGuest(
+            ConsumerMember guest, int targetEpoch, SortedSet<PartitionId> owned, Predicate<PartitionId> isOwned) {
+        Ownership current = guest.ownership();
+        SortedMap<PartitionId, Integer> held = new TreeMap<>(current.assigned());
+        held.putAll(current.revoking());
+        SortedSet<PartitionId> available = new TreeSet<>(guest.target());
+        available.removeIf(partition -> isOwned.test(partition) && !held.containsKey(partition));
+        // It reads the others from their committed offsets again, so its earlier generations may no longer commit them.
+        held.keySet().retainAll(owned);
+        SortedMap<PartitionId, Integer> revoking = new TreeMap<>(held);
+        revoking.keySet().removeAll(available);
+        boolean isSame = available.equals(current.assigned().keySet()) && revoking.equals(current.revoking());
+        int epoch = isSame ? targetEpoch : Math.max(targetEpoch, current.epoch() + 1);
+        SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
+        available.forEach(partition -> assigned.put(partition, held.getOrDefault(partition, epoch)));
+        return new Ownership(epoch, epoch, assigned, revoking);
     }
 
     private static boolean mayHoldAny(@Nullable SortedSet<PartitionId> owned, Map<PartitionId, Integer> partitions) {

@@ -2,6 +2,7 @@ package io.tidemark.groups;
 
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.model.SafetyRules;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** What the groups of a shard share, and the decision that they are building. */
 final class ShardContext {
@@ -56,6 +58,22 @@ final class ShardContext {
         memory.checkGrowth(more.stream().mapToLong(group::growth).sum());
         if (!validateOnly) {
             more.forEach(record -> write(group, record));
+        }
+    }
+
+    /** Applies records for the sake of a request that builds on them, and takes them back if that is refused. */
+    Response writeFor(StoredGroup group, List<GroupRecord> first, Supplier<Response> request) {
+        SortedMap<RecordKey, Value> before = group.snapshot();
+        int count = records.size();
+        long bytes = batchBytes;
+        writeOrRefuse(group, first, GroupError.UNKNOWN_SERVER_ERROR);
+        try {
+            return request.get();
+        } catch (Refusal refusal) {
+            first.forEach(record -> write(group, new GroupRecord(record.key(), before.get(record.key()))));
+            records.subList(count, records.size()).clear();
+            batchBytes = bytes;
+            throw refusal;
         }
     }
 

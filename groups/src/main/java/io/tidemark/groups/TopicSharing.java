@@ -127,7 +127,7 @@ final class TopicSharing {
         if (value instanceof ClassicMember member) {
             sets = member.protocols().stream().map(Protocol::topics).filter(Objects::nonNull);
         } else if (value instanceof ConsumerMember member) {
-            sets = member.subscription().topicSets();
+            sets = member.topicSets();
         }
         return sets.allMatch(topics ->
                 !(topics instanceof SharedTopics) || group.topicLists().containsKey(SharedTopics.numberOf(topics)));
@@ -140,17 +140,21 @@ final class TopicSharing {
      */
     static Value linked(Value value, StoredGroup group) {
         if (value instanceof ClassicMember member) {
-            return member.withProtocols(member.protocols().stream()
-                    .map(each -> each.topics() instanceof SharedTopics list ? each.withList(stored(list, group)) : each)
-                    .toList());
+            return member.withProtocols(linked(member.protocols(), group));
         } else if (value instanceof ConsumerMember member) {
             Subscription old = member.subscription();
-            return member.with(new Subscription(
+            return member.withProtocols(linked(member.protocols(), group)).with(new Subscription(
                     linked(old.topics(), group),
                     old.pattern().withTopics(linked(old.pattern().topics(), group)),
                     old.assignor()));
         }
         return value;
+    }
+
+    private static List<Protocol> linked(List<Protocol> protocols, StoredGroup group) {
+        return protocols.stream()
+                .map(each -> each.topics() instanceof SharedTopics list ? each.withList(stored(list, group)) : each)
+                .toList();
     }
 
     private static SortedSet<String> linked(SortedSet<String> topics, StoredGroup group) {

@@ -183,7 +183,8 @@ final class ConsumerGroupTest {
     }
 
     @Test
-    void shouldChangeProtocolOnlyWhileEmptyAndKeepOffsets() {
+    void shouldChangeProtocolOnlyWhileEmptyBelowFormat4AndKeepOffsets() {
+        shard.changeTopics(topics(TestShard.ORDERS, 4).withFormat(3));
         beat(A, 0, orders());
         shard.commit(GROUP, A, 1, 0, 5);
         assertThat(TestShard.error(shard.send(t -> joinRequest(t, GROUP, Identity.NONE, "", false))))

@@ -23,6 +23,7 @@ import io.tidemark.groups.Response.Fetched;
 import io.tidemark.groups.Response.PartitionResults;
 import io.tidemark.groups.Topics.Topic;
 import io.tidemark.groups.assign.Assignor;
+import io.tidemark.groups.assign.Assignor.Member;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
@@ -76,11 +77,20 @@ final class TestShard {
     }
 
     static GroupSettings settings(int maxMembers, Function<String, ConsumerTiming> timing) {
-        return settings(maxMembers, timing, group -> QueueSettings.DEFAULTS);
+        return settings(maxMembers, timing, Migration.BIDIRECTIONAL);
+    }
+
+    static GroupSettings settings(int maxMembers, Function<String, ConsumerTiming> timing, Migration migration) {
+        return settings(maxMembers, timing, group -> QueueSettings.DEFAULTS, migration);
     }
 
     static GroupSettings settings(
             int maxMembers, Function<String, ConsumerTiming> timing, Function<String, QueueSettings> queues) {
+        return settings(maxMembers, timing, queues, Migration.BIDIRECTIONAL);
+    }
+
+    private static GroupSettings settings(
+            int maxMembers, Function<String, ConsumerTiming> timing, Function<String, QueueSettings> queues, Migration migration) {
         return new GroupSettings(
                 1_000,
                 60_000,
@@ -94,7 +104,8 @@ final class TestShard {
                 20_000,
                 4096,
                 GroupSettings.MIN_BATCH_BYTES,
-                1 << 20);
+                1 << 20,
+                migration);
     }
 
     static Topics topics(TopicId ordersId, int partitions) {

@@ -276,6 +276,18 @@ public enum SafetyRule {
     /** A loaded classic group is stable in its stored generation. Without it each failover stops all members for a rebalance. */
     LOAD_KEEPS_GENERATION("G6", "rebalance after each load"),
 
+    /** When its group leaves the classic protocol, a cooperative member keeps what it has not yet given up. */
+    CONVERSION_KEEPS_REVOKING("G7", "conversion frees what a member still reads"),
+
+    /** A classic group changes its protocol only between rebalances. */
+    CONVERT_WHEN_STABLE("G8", "conversion during a rebalance"),
+
+    /** A classic member of a KIP-848 group is told to join when a partition of its target is free. */
+    GUEST_TOLD_OF_FREED("G8", "classic member not told of a free partition"),
+
+    /** A group that has become classic and has no leader yet rebalances after a load. */
+    LEADERLESS_LOAD_REBALANCES("G8", "group without a leader loaded as stable"),
+
     /** The last stable offset is the first offset of the oldest open transaction. Without it a record is read that is aborted later. */
     STABLE_AT_FIRST_OPEN_RECORD("T1", "last stable offset one too far"),
 

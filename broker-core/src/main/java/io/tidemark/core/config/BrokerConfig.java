@@ -182,6 +182,16 @@ public final class BrokerConfig {
         return config.value(GroupKeys.AUTO_GROW);
     }
 
+    /** Whether a classic group with members may change to the consumer protocol. */
+    public boolean groupsUpgrade() {
+        return config.value(GroupKeys.MIGRATION).allows(GroupKeys.MigrationPolicy.UPGRADE);
+    }
+
+    /** Whether a group of the consumer protocol becomes classic once all its members are. */
+    public boolean groupsDowngrade() {
+        return config.value(GroupKeys.MIGRATION).allows(GroupKeys.MigrationPolicy.DOWNGRADE);
+    }
+
     /** The transaction coordinator. */
     public TransactionsConfig transactions() {
         return TransactionKeys.read(config);

@@ -285,6 +285,7 @@ final class BrokerKeys {
                     GroupKeys.INITIAL_DELAY,
                     GroupKeys.MAX_SIZE,
                     GroupKeys.CONSUMER_MAX_SIZE,
+                    GroupKeys.MIGRATION,
                     GroupKeys.CONSUMER_SESSION,
                     GroupKeys.CONSUMER_HEARTBEAT,
                     GroupKeys.CONSUMER_MIN_SESSION,

@@ -143,6 +143,12 @@ public final class ConfigKey<T> {
                         .orElseThrow(() -> new IllegalArgumentException("expected " + type)));
     }
 
+    /** For a value that Kafka takes in upper case too. */
+    ConfigKey<T> inAnyCase() {
+        return new ConfigKey<>(
+                name, type, text -> parser.apply(text.toLowerCase(Locale.ROOT)), presence, defaultText, doc);
+    }
+
     ConfigKey<T> named(String other) {
         return new ConfigKey<>(other, type, parser, presence, defaultText, doc);
     }

@@ -50,6 +50,11 @@ final class GroupKeys {
     static final ConfigKey<Integer> CONSUMER_MAX_SIZE = ConfigKey.integer("group.consumer.max.size", 1, MAX)
             .withDefault(String.valueOf(MAX))
             .doc("The most members of a group with the consumer protocol (KIP-848), if that is below group.max.size.");
+    static final ConfigKey<MigrationPolicy> MIGRATION = ConfigKey.oneOf("group.consumer.migration.policy", MigrationPolicy.class)
+            .inAnyCase()
+            .withDefault("bidirectional")
+            .doc(
+                    "Whether a group with members may change from the classic protocol to the consumer protocol (upgrade), and back (downgrade).");
     static final ConfigKey<Integer> CONSUMER_SESSION = ConfigKey.integer("group.consumer.session.timeout.ms", 1, MAX)
             .withDefault("45000")
             .doc(
@@ -78,6 +83,17 @@ final class GroupKeys {
     static final ConfigKey<Long> MEMORY_BYTES = ConfigKey.longInteger("group.memory.max.bytes", 0, Long.MAX_VALUE)
             .withDefault("0")
             .doc("The heap that the groups, members and offsets on this broker may take; 0 means 1/8 of the heap.");
+
+    enum MigrationPolicy {
+        BIDIRECTIONAL,
+        UPGRADE,
+        DOWNGRADE,
+        DISABLED;
+
+        boolean allows(MigrationPolicy direction) {
+            return this == BIDIRECTIONAL || this == direction;
+        }
+    }
 
     private GroupKeys() {}
 

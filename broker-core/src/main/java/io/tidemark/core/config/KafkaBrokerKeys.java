@@ -141,7 +141,7 @@ final class KafkaBrokerKeys {
                 eligible.leader.replicas.enable group.coordinator.new.enable group.coordinator.rebalance.protocols""");
         ignored(
                 "see the group.* keys in docs/configuration.md",
-                "group.consumer.assignors group.consumer.migration.policy");
+                "group.consumer.assignors");
         ignored("metrics are served at http.listeners", """
                 metric.reporters metrics.num.samples metrics.recording.level metrics.sample.window.ms auto.include.jmx.reporter
                 kafka.metrics.reporters kafka.metrics.polling.interval.secs telemetry.max.bytes""");

@@ -105,6 +105,9 @@ final class GroupDescribe extends GroupSubcommand {
                                         ? String.join(",", each.topics())
                                         : "/" + each.pattern() + "/"))
                 .text("ASSIGNMENT", each -> GroupFormat.partitions(each.assignment()));
+        if (group.members().stream().anyMatch(GroupDescription.Member::isGuest)) {
+            listing = listing.text("PROTOCOL", each -> each.isGuest() ? "classic" : "consumer");
+        }
         return group.summary().state() == GroupDescription.State.RECONCILING
                 ? listing.text("TARGET", each -> GroupFormat.partitions(each.target()))
                 : listing;
@@ -121,6 +124,9 @@ final class GroupDescribe extends GroupSubcommand {
         json.addProperty("pattern", member.pattern());
         json.add("assignment", GroupFormat.array(member.assignment(), GroupFormat::json));
         json.add("target", GroupFormat.array(member.target(), GroupFormat::json));
+        if (member.isGuest()) {
+            json.addProperty("protocol", "classic");
+        }
         return json;
     }
 

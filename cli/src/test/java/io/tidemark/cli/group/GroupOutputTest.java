@@ -59,6 +59,18 @@ final class GroupOutputTest {
     }
 
     @Test
+    void shouldShowWhichMembersStillUseTheClassicProtocol() {
+        GroupDescription plain = group("g");
+        var guest = new GroupDescription.Member("old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
+        var mixed = new GroupDescription(plain.summary(), 1, "", List.of(guest, plain.members().get(0)));
+
+        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, mixed, List.of())))
+                .containsPattern("old .* classic .*\ng .* consumer ");
+        assertThat(printed(Output.Format.json, out -> GroupDescribe.print(out, mixed, List.of())))
+                .containsOnlyOnce("\"protocol\":\"classic\"");
+    }
+
+    @Test
     void shouldShowWhichOffsetsAreCopied() {
         List<GroupOffset> own = List.of(new GroupOffset(FIRST, "", 1, "", 0));
         List<GroupOffset> copied = List.of(new GroupOffset(FIRST, "", 1, "", 0, "old"));

@@ -111,7 +111,8 @@ final class GroupAdminMapper {
                 List.copyOf(wire.getTopicsList()),
                 wire.getPattern(),
                 partitions(wire.getAssignment()),
-                partitions(wire.getTarget()));
+                partitions(wire.getTarget()),
+                wire.getGuest());
     }
 
     /** Leaves out deleted topics, which have no name, and negative numbers, which a classic leader may assign. */

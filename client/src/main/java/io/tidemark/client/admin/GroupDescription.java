@@ -42,6 +42,7 @@ public record GroupDescription(Summary summary, int epoch, String assignor, List
      *
      * @param assignment the partitions that it owns; empty for a classic member that is not a consumer
      * @param target what a KIP-848 member will own when the rebalance ends
+     * @param isGuest whether it speaks the classic protocol in a group of the consumer protocol
      */
     public record Member(
             String memberId,
@@ -52,7 +53,22 @@ public record GroupDescription(Summary summary, int epoch, String assignor, List
             List<String> topics,
             String pattern,
             SortedSet<TopicPartition> assignment,
-            SortedSet<TopicPartition> target) {}
+            SortedSet<TopicPartition> target,
+            boolean isGuest) {
+        /** One that speaks its group's protocol. */
+        public Member(
+                String memberId,
+                String instanceId,
+                String clientId,
+                String host,
+                int epoch,
+                List<String> topics,
+                String pattern,
+                SortedSet<TopicPartition> assignment,
+                SortedSet<TopicPartition> target) {
+            this(memberId, instanceId, clientId, host, epoch, topics, pattern, assignment, target, false);
+        }
+    }
 
     /** The member that owns each assigned partition. */
     public SortedMap<TopicPartition, Member> owners() {

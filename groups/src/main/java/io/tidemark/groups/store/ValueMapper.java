@@ -9,6 +9,7 @@ import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.EndedTransaction;
+import io.tidemark.groups.GroupRecord.Guest;
 import io.tidemark.groups.GroupRecord.Moved;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.Ownership;
@@ -124,17 +125,19 @@ final class ValueMapper {
                 .setRebalanceTimeoutMs(member.rebalanceTimeoutMs())
                 .setAssignment(ByteString.copyFrom(member.assignment().toArray()));
         Optional.ofNullable(member.instanceId()).ifPresent(stored::setInstanceId);
-        for (Protocol whole : member.protocols()) {
-            Protocol protocol = whole.withoutSharedNames();
-            int list = SharedTopics.numberOf(protocol.topics());
-            stored.addProtocols(StoredGroupProtocol.newBuilder()
-                    .setName(protocol.name())
-                    .setMetadata(ByteString.copyFrom(protocol.metadata().toArray()))
-                    .setTopicList(list)
-                    .setTopicsKnown(protocol.topics() != null && list == 0)
-                    .addAllTopics(Objects.requireNonNullElse(protocol.topics(), List.of())));
-        }
+        member.protocols().forEach(protocol -> stored.addProtocols(toStored(protocol)));
         return stored;
+    }
+
+    private static StoredGroupProtocol.Builder toStored(Protocol whole) {
+        Protocol protocol = whole.withoutSharedNames();
+        int list = SharedTopics.numberOf(protocol.topics());
+        return StoredGroupProtocol.newBuilder()
+                .setName(protocol.name())
+                .setMetadata(ByteString.copyFrom(protocol.metadata().toArray()))
+                .setTopicList(list)
+                .setTopicsKnown(protocol.topics() != null && list == 0)
+                .addAllTopics(Objects.requireNonNullElse(protocol.topics(), List.of()));
     }
 
     private static StoredConsumerMember.Builder toStored(ConsumerMember member) {
@@ -166,6 +169,11 @@ final class ValueMapper {
         member.target().forEach(partition -> stored.addTarget(toStored(partition, 0)));
         ownership.assigned().forEach((partition, since) -> stored.addAssigned(toStored(partition, since)));
         ownership.revoking().forEach((partition, since) -> stored.addRevoking(toStored(partition, since)));
+        Guest guest = member.guest();
+        if (guest != null) {
+            stored.setClassicSessionTimeoutMs(guest.sessionTimeoutMs());
+            guest.protocols().forEach(protocol -> stored.addClassicProtocols(toStored(protocol)));
+        }
         return stored;
     }
 
@@ -216,8 +224,8 @@ final class ValueMapper {
                 head.getEmptySinceMs());
     }
 
-    private static ClassicMember fromStored(StoredClassicMember member) {
-        List<Protocol> protocols = member.getProtocolsList().stream()
+    private static List<Protocol> protocols(List<StoredGroupProtocol> stored) {
+        return stored.stream()
                 .map(protocol -> new Protocol(
                         protocol.getName(),
                         new Bytes(protocol.getMetadata().toByteArray()),
@@ -225,12 +233,15 @@ final class ValueMapper {
                                 ? topics(protocol.getTopicList(), protocol.getTopicsList())
                                 : null))
                 .toList();
+    }
+
+    private static ClassicMember fromStored(StoredClassicMember member) {
         return new ClassicMember(
                 new Client(member.getClientId(), member.getClientHost()),
                 member.hasInstanceId() ? member.getInstanceId() : null,
                 member.getSessionTimeoutMs(),
                 member.getRebalanceTimeoutMs(),
-                protocols,
+                protocols(member.getProtocolsList()),
                 new Bytes(member.getAssignment().toByteArray()));
     }
 
@@ -254,7 +265,10 @@ final class ValueMapper {
                         hasList ? member.getPreviousEpochWithList() : member.getPreviousEpoch(),
                         fromStored(member.getAssignedList()),
                         fromStored(member.getRevokingList()),
-                        member.getGrantedAt()));
+                        member.getGrantedAt()),
+                member.getClassicProtocolsCount() == 0
+                        ? null
+                        : new Guest(member.getClassicSessionTimeoutMs(), protocols(member.getClassicProtocolsList())));
     }
 
     private static SortedMap<PartitionId, Integer> fromStored(List<StoredMemberPartition> partitions) {

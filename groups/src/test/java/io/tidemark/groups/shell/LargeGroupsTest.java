@@ -81,6 +81,22 @@ final class LargeGroupsTest {
     }
 
     @Test
+    void shouldHoldAndStoreTheTopicsOfGuestsOnce() {
+        List<List<Response>> joins =
+                IntStream.range(0, 30).mapToObj(i -> join("", i, NAMES)).toList();
+        broker.loops.advance(Duration.ofSeconds(3));
+        sync((Joined) joins.get(0).get(0));
+
+        beat("m", 0, false, new TreeSet<>());
+        join("", 30, NAMES);
+
+        assertThat(((ConsumerDescription) describe()).members().values().stream().filter(each -> each.isGuest()).count())
+                .isEqualTo(31);
+        assertThat(lists()).isEqualTo(1);
+        assertSameAfterFailover(6 << 20);
+    }
+
+    @Test
     void shouldShareTopicsInAnyOrderAndDeleteAListWithItsLastMember() {
         List<String> many = NAMES.stream()
                 .flatMap(name -> Stream.of("a", "b", "c", "d", "e").map(name::concat))

@@ -20,6 +20,7 @@ import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupSettings;
+import io.tidemark.groups.Migration;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.QueueSettings;
 import io.tidemark.groups.Response;
@@ -93,7 +94,8 @@ final class TestCoordinator {
                         1 << 20,
                         4096,
                         8 << 20,
-                        maxHeapBytes),
+                        maxHeapBytes,
+                        Migration.BIDIRECTIONAL),
                 TIMEOUT,
                 (group, callback) -> callback.accept(new Located(1)));
     }

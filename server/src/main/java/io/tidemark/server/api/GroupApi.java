@@ -11,6 +11,7 @@ import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.Describe;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupEvent.Join;
 import io.tidemark.groups.GroupEvent.Request;
 import io.tidemark.groups.GroupEvent.Validation;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
@@ -115,6 +116,8 @@ public final class GroupApi {
             return NOTHING_TO_CANCEL;
         } else if (request instanceof FetchOffsets fetch) {
             return fetch(caller, fetch, callback);
+        } else if (request instanceof Join join) {
+            return coordinator.submit(join.seeing(caller::sees), callback);
         }
         return coordinator.submit(request, response -> callback.accept(unlessItRevealsTopics(caller, response)));
     }

@@ -1,8 +1,10 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.GroupsConfig;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupSettings;
+import io.tidemark.groups.Migration;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.shell.ShardLoop;
 import io.tidemark.model.TopicNames;
@@ -32,13 +34,14 @@ final class Groups {
                 new GroupOverrides(context.config().brokerId(), context.config().texts());
         coordinator = new ShardLoop(
                 CoordinatorTopic.host(context, "groups"),
-                settings(config, overrides, environment.budget().heapBytes()),
+                settings(context.config(), overrides, environment.budget().heapBytes()),
                 config.commitTimeout(),
                 this::find);
         context.health().add(coordinator::findings);
     }
 
-    private static GroupSettings settings(GroupsConfig config, GroupOverrides overrides, long heapBytes) {
+    private static GroupSettings settings(BrokerConfig broker, GroupOverrides overrides, long heapBytes) {
+        GroupsConfig config = broker.groups();
         return new GroupSettings(
                 config.minSessionTimeoutMs(),
                 config.maxSessionTimeoutMs(),
@@ -52,7 +55,8 @@ final class Groups {
                 GroupSettings.DEFAULTS.maxMemberBytes(),
                 config.maxOffsetMetadataBytes(),
                 ProducedLimits.MAX_BATCH_BYTES,
-                config.maxMemoryBytes() > 0 ? config.maxMemoryBytes() : heapBytes / 8);
+                config.maxMemoryBytes() > 0 ? config.maxMemoryBytes() : heapBytes / 8,
+                new Migration(broker.groupsUpgrade(), broker.groupsDowngrade()));
     }
 
     /** Groups learn of topics before clients can, so that an offset of a listed topic is never refused. */

@@ -141,6 +141,8 @@ final class SearchSpaces {
             case LATE_HEARTBEAT_RELEASES_NOTHING -> SearchSpace.of(RareSequence.LATE_HEARTBEATS);
             case UNLOAD_RESPONDS_TO_ALL -> SearchSpace.of(RareSequence.DEPOSED_DURING_JOIN);
             case LOAD_STARTS_SESSIONS -> GROUPS.having("consumer instance.* die");
+            case CONVERSION_KEEPS_REVOKING, CONVERT_WHEN_STABLE, GUEST_TOLD_OF_FREED, LEADERLESS_LOAD_REBALANCES ->
+                GROUPS.steps(2).only(NETWORK).having("group a consumer", "group a cooperative");
             case LOAD_DELETES_ORPHANS, LOAD_ISOLATES_UNREADABLE -> ABSENCE;
             case FAILED_LOAD_HANDS_OVER -> ABSENCE.having("then small-heap");
             default -> GROUPS;

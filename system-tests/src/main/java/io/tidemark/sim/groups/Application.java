@@ -31,6 +31,12 @@ abstract class Application {
         this.client = new GroupClient(group, plan.id());
     }
 
+    static Application of(MemberPlan plan, SimGroup group) {
+        return plan.protocol() == MemberPlan.Protocol.CONSUMER
+                ? new ConsumerApplication(plan, group)
+                : new ClassicApplication(plan, group);
+    }
+
     final void take(MemberPlan.Action action) {
         note(action.name().toLowerCase(Locale.ROOT));
         switch (action) {
@@ -107,6 +113,12 @@ abstract class Application {
 
     final void onCommitted(SortedMap<TopicPartition, Long> offsets) {
         committed.putAll(offsets);
+    }
+
+    final void onFenced() {
+        if (!isLeaving) {
+            group.fenced.add(this + " was fenced");
+        }
     }
 
     final void note(String what) {

@@ -25,7 +25,6 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.plan.MemberPlan;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -38,11 +37,7 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A model of Kafka's classic consumer, eager or cooperative, with one request at a time. A member's metadata is the set of partitions that
- * it owns. An assignment is the member's set, the set that all members got together, and a random number that tells assignments apart. Each
- * set is the bits of one int.
- */
+/** A model of Kafka's classic consumer, eager or cooperative, with one request at a time. */
 final class ClassicApplication extends Application {
     private static final Duration BACKOFF = Duration.ofMillis(60);
     private static final String TYPE = "consumer";
@@ -53,6 +48,7 @@ final class ClassicApplication extends Application {
     private String memberId = "";
     private int generation = -1;
     private int syncedGeneration = -1;
+    private boolean isAdmitted;
     private boolean isLeader;
     private boolean mustJoin = true;
     private int assignedToAll;
@@ -84,7 +80,8 @@ final class ClassicApplication extends Application {
 
     private void join() {
         SortedSet<String> topics = new TreeSet<>(List.of(SimCluster.PARTITION.topic()));
-        List<Protocol> protocols = List.of(new Protocol(plan.protocol().name(), encode(bits(owned())), topics));
+        String assignor = plan.protocol() == MemberPlan.Protocol.EAGER ? "roundrobin" : "cooperative-sticky";
+        List<Protocol> protocols = List.of(new Protocol(assignor, ClassicBytes.subscription(bits(owned())), topics));
         Identity me = identity();
         Client from = new Client("m" + plan.id(), "");
         added.clear();
@@ -113,6 +110,7 @@ final class ClassicApplication extends Application {
     private void sync(Joined joined) {
         memberId = joined.memberId();
         generation = joined.generation();
+        isAdmitted = true;
         isLeader = joined.leader().equals(memberId);
         SortedMap<String, Bytes> assignments =
                 isLeader && !joined.skipAssignment() ? assign(joined.members()) : new TreeMap<>();
@@ -129,7 +127,7 @@ final class ClassicApplication extends Application {
             int bit = 1 << partition.partition();
             int to = partition.partition() % members.size();
             if (IntStream.range(0, members.size())
-                    .noneMatch(i -> i != to && (decode(members.get(i).metadata(), 0) & bit) != 0)) {
+                    .noneMatch(i -> i != to && (ClassicBytes.owned(members.get(i).metadata()) & bit) != 0)) {
                 shares[to] |= bit;
             }
         }
@@ -137,20 +135,20 @@ final class ClassicApplication extends Application {
         int round = client.life.threads().randomness().nextInt(Integer.MAX_VALUE);
         SortedMap<String, Bytes> assignments = new TreeMap<>();
         for (int i = 0; i < shares.length; i++) {
-            assignments.put(members.get(i).memberId(), encode(shares[i], all, round));
+            assignments.put(members.get(i).memberId(), ClassicBytes.assignment(shares[i], all, round));
         }
         return assignments;
     }
 
     private void onSynced(Synced synced) {
-        int mine = decode(synced.assignment(), 0);
+        int mine = ClassicBytes.assigned(synced.assignment());
         group.checks.received(memberId, generation);
         SortedSet<TopicPartition> revoked = owned();
         revoked.removeIf(partition -> (mine >> partition.partition() & 1) != 0);
         group.partitions().stream()
                 .filter(partition -> (mine >> partition.partition() & 1) != 0 && !owns(partition))
                 .forEach(partition -> added.add(partition));
-        assignedToAll = decode(synced.assignment(), 1);
+        assignedToAll = ClassicBytes.assignedToAll(synced.assignment());
         incompleteTurns = 0;
         mustJoin = !revoked.isEmpty();
         commitAndRelease(revoked, this::next);
@@ -242,10 +240,15 @@ final class ClassicApplication extends Application {
 
     private void onError(GroupError error) {
         note("gets " + error);
+        isAdmitted |= error == GroupError.REBALANCE_IN_PROGRESS;
         switch (error) {
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS -> {}
             case REBALANCE_IN_PROGRESS, INCONSISTENT_GROUP_PROTOCOL -> mustJoin = true;
             case ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, GROUP_ID_NOT_FOUND -> {
+                // An id that was only given out is not stored, and its loss costs one more request.
+                if (isAdmitted) {
+                    onFenced();
+                }
                 release(owned());
                 memberId = error == GroupError.ILLEGAL_GENERATION ? memberId : "";
                 mustJoin = true;
@@ -256,17 +259,6 @@ final class ClassicApplication extends Application {
 
     private Identity identity() {
         return new Identity(memberId, instanceId());
-    }
-
-    private static Bytes encode(int... values) {
-        ByteBuffer buffer = ByteBuffer.allocate(values.length * Integer.BYTES);
-        buffer.asIntBuffer().put(values);
-        return new Bytes(buffer.array());
-    }
-
-    /** A member that the leader left out gets no bytes. */
-    private static int decode(Bytes bytes, int index) {
-        return bytes.size() == 0 ? 0 : ByteBuffer.wrap(bytes.toArray()).getInt(index * Integer.BYTES);
     }
 
     private static int bits(Collection<TopicPartition> partitions) {

@@ -98,6 +98,7 @@ final class ConsumerApplication extends Application implements GroupMember.Owner
 
     @Override
     public void lost(SortedSet<TopicPartition> partitions) {
+        onFenced();
         pendingRelease.cancel();
         release(partitions);
         if (member.epoch() == 0) {
@@ -105,7 +106,7 @@ final class ConsumerApplication extends Application implements GroupMember.Owner
         }
     }
 
-    /** The instance id is still in use, or the group still has classic members: it tries again, as after a restart. */
+    /** The instance id is still in use, or a classic member has taken it: it tries again, as after a restart. */
     @Override
     public void failed(TidemarkException failure) {
         note("fails: " + failure.getMessage());

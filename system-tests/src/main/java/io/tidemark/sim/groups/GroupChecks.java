@@ -11,6 +11,7 @@ import io.tidemark.groups.GroupEvent.Sync;
 import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.GroupRecord.ClassicHead;
 import io.tidemark.groups.GroupRecord.ClassicMember;
+import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Head;
 import io.tidemark.groups.GroupRecord.Offset;
@@ -31,6 +32,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -42,7 +44,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks G1, G3, G4 and G5 for one group. The oracle is the sequence of batches that the replicas of the offsets topic have committed,
+ * Checks G1, G3, G4, G5 and G7 for one group. The oracle is the sequence of batches that the replicas of the offsets topic have committed,
  * replayed here without compaction. Each committed record is checked against the requests, and each response against the images. The
  * metadata of an offset is the number of the exchange that committed it.
  */
@@ -175,11 +177,17 @@ final class GroupChecks {
                 throw violation("CommitsKept", "G1", "nobody asked to delete " + record.key());
             } else if (record.key().kind() == RecordKey.Kind.HEAD) {
                 checkHead((Head) record.value(), before.epoch());
+                countConversion(record.value(), before);
+            } else if (!GuestChecks.keepsOwner(before, record)) {
+                throw violation("ConversionKeepsOwners", "G7", record + " follows " + before);
             }
             advance(record);
         }
         checkMembers(images.get(first), image());
-        if (lastDeletion <= first && image().epoch() == images.get(first).epoch()) {
+        if (lastDeletion <= first
+                && !(images.get(first).head() instanceof ConsumerHead)
+                && !(image().head() instanceof ConsumerHead)
+                && image().epoch() == images.get(first).epoch()) {
             checkSameAssignment(images.get(first), image());
         }
     }
@@ -200,6 +208,14 @@ final class GroupChecks {
             throw violation("EpochsRise", "G3", "the stored epoch falls from " + epochBefore + " to " + head.epoch());
         } else if (head.epoch() > epochBefore && head.emptySinceMs() == GroupRecord.NOT_EMPTY) {
             count.accept(head instanceof ClassicHead ? Coverage.CLASSIC_REBALANCES : Coverage.CONSUMER_REBALANCES);
+        }
+    }
+
+    private void countConversion(@Nullable Value head, GroupImage before) {
+        if (head instanceof ConsumerHead && !before.all(ClassicMember.class).isEmpty()) {
+            count.accept(Coverage.UPGRADES);
+        } else if (head instanceof ClassicHead && !before.all(ConsumerMember.class).isEmpty()) {
+            count.accept(Coverage.DOWNGRADES);
         }
     }
 
@@ -233,6 +249,8 @@ final class GroupChecks {
         }
         return image.all(ConsumerMember.class).containsKey(id)
                 && (revived.contains(id)
+                        // As in a classic group, the current generation may commit any partition.
+                        || image.guestGeneration(id).equals(Optional.of(request.epoch()))
                         || everMisled.contains(id)
                         || image.holders(partition).stream().allMatch(id::equals));
     }
@@ -309,9 +327,9 @@ final class GroupChecks {
             require(exchange, 0, "OneAssignment", "G3", image -> {
                 ClassicMember member =
                         image.all(ClassicMember.class).get(sync.member().memberId());
-                return image.epoch() == sync.generation()
-                        && member != null
-                        && member.assignment().equals(synced.assignment());
+                return member == null
+                        ? GuestChecks.justifies(image, sync, synced)
+                        : image.epoch() == sync.generation() && member.assignment().equals(synced.assignment());
             });
         } else if (response instanceof Assigned assigned && assigned.assignment() != null) {
             require(exchange, 0, "OneAssignment", "G3", image -> {
@@ -387,8 +405,9 @@ final class GroupChecks {
         if (image.all(ClassicMember.class).containsKey(id)) {
             return owner.epoch() != image.epoch();
         }
+        boolean isBehind = image.guestGeneration(id).orElse(owner.epoch()) != owner.epoch();
         return !image.all(ConsumerMember.class).containsKey(id)
-                || (revived.contains(id) && !image.holders(partition).contains(id));
+                || ((isBehind || revived.contains(id)) && !image.holders(partition).contains(id));
     }
 
     Violation violation(String name, String rule, String what) {

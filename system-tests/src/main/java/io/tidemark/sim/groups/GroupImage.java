@@ -12,6 +12,7 @@ import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -79,6 +80,13 @@ record GroupImage(SortedMap<RecordKey, Value> values) {
                 .filter(member -> held(member.getValue()).anyMatch(held -> held.partition() == partition))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Empty unless the member is a classic one in a KIP-848 group. */
+    Optional<Integer> guestGeneration(String memberId) {
+        return Optional.ofNullable(all(ConsumerMember.class).get(memberId))
+                .filter(ConsumerMember::isGuest)
+                .map(guest -> guest.ownership().epoch());
     }
 
     static Stream<PartitionId> held(ConsumerMember member) {

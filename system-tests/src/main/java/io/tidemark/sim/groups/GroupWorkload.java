@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** The consumer groups of a run: runs their members as planned, and checks G5 and G6 at the end. Does nothing without members. */
+/** The consumer groups of a run: runs their members as planned, and checks G5, G6 and G8 at the end. Does nothing without members. */
 public final class GroupWorkload {
     private static final int FIRST_OBSERVER = 2_000;
     private static final Duration SESSION = Duration.ofMillis(SimSettings.GROUP_SESSION_MS);
@@ -81,9 +81,7 @@ public final class GroupWorkload {
         observers.values().forEach(Observer::start);
         for (MemberPlan plan : plans) {
             SimGroup group = Objects.requireNonNull(groups.get(plan.group()));
-            Application member = plan.protocol() == MemberPlan.Protocol.CONSUMER
-                    ? new ConsumerApplication(plan, group)
-                    : new ClassicApplication(plan, group);
+            Application member = Application.of(plan, group);
             for (MemberPlan.Step step : plan.steps()) {
                 var unused =
                         world.scheduler().schedule(Duration.ofMillis(step.atMs()), () -> member.take(step.action()));
@@ -100,9 +98,10 @@ public final class GroupWorkload {
         }
         groups.values().forEach(SimGroup::heal);
         boolean failsOver = world.fork("groups").oneIn(2);
-        // A failover is alone only when each member has replaced a heartbeat that a fault took.
+        boolean rolls = !failsOver && groups.values().stream().anyMatch(this::hasBothProtocols);
+        // A failover or a roll is alone only when each member has replaced a heartbeat that a fault took.
         world.runUntil(Math.max(lastStepNs, now())
-                + (failsOver ? GroupClient.TIMEOUT.plus(LATE_REQUESTS) : LATE_REQUESTS).toNanos());
+                + (failsOver || rolls ? GroupClient.TIMEOUT.plus(LATE_REQUESTS) : LATE_REQUESTS).toNanos());
         List<SimGroup> live = groups.values().stream()
                 .filter(group -> !group.staying().isEmpty())
                 .toList();
@@ -110,6 +109,8 @@ public final class GroupWorkload {
         logs.forEach(OffsetsLog::noteReplicas);
         if (!live.isEmpty() && failsOver) {
             failOver(live.get(0));
+        } else if (rolls) {
+            live.stream().filter(this::hasBothProtocols).findFirst().ifPresent(group -> roll(group, isAtRest));
         }
         observers.values().forEach(Observer::end);
         groups.values()
@@ -141,15 +142,7 @@ public final class GroupWorkload {
         int epoch = SimGroup.epochOf(describe(group, 0).orElseThrow());
         int changes = group.changes();
         long beganNs = now();
-        int coordinator = cluster.leader(SimCluster.offsetsOf(group.name)).orElseThrow();
-        if (cluster.settings().detection() == Detection.FAST) {
-            cluster.crash(coordinator);
-        } else {
-            cluster.stopCleanly(coordinator);
-        }
-        cluster.await("the coordinator is gone", () -> !cluster.isRunning(coordinator), Duration.ofMinutes(2));
-        long goneNs = now();
-        cluster.start(coordinator);
+        long goneNs = restartCoordinator(group);
         // A member that reaches no coordinator for a session rightly gives up its partitions.
         if (!world.runUntil(
                 () -> describe(group, goneNs + 1).isPresent(),
@@ -165,6 +158,39 @@ public final class GroupWorkload {
                     "it was stable in epoch " + epoch + " before the failover, and is " + group.members + ", " + after);
         }
         count(Coverage.STABLE_FAILOVERS);
+    }
+
+    /** Returns the time at which it was gone. */
+    private long restartCoordinator(SimGroup group) {
+        int coordinator = cluster.leader(SimCluster.offsetsOf(group.name)).orElseThrow();
+        if (cluster.settings().detection() == Detection.FAST) {
+            cluster.crash(coordinator);
+        } else {
+            cluster.stopCleanly(coordinator);
+        }
+        cluster.await("the coordinator is gone", () -> !cluster.isRunning(coordinator), Duration.ofMinutes(2));
+        long goneNs = now();
+        cluster.start(coordinator);
+        return goneNs;
+    }
+
+    private boolean hasBothProtocols(SimGroup group) {
+        return plans.stream()
+                        .filter(plan -> plan.group().equals(group.name))
+                        .map(plan -> plan.protocol() == MemberPlan.Protocol.CONSUMER)
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    private void roll(SimGroup group, BooleanSupplier isAtRest) {
+        new QuietRoll(cluster, group).run(() -> awaitStable(group));
+        if (cluster.leader(SimCluster.offsetsOf(group.name)).isPresent()) {
+            var unused = restartCoordinator(group);
+            cluster.await("the coordinator is back", isAtRest, Duration.ofMinutes(2));
+        }
+        awaitStable(group);
+        count(Coverage.QUIET_ROLLS);
     }
 
     private Optional<Response> describe(SimGroup group, long sinceNs) {

@@ -1,5 +1,6 @@
 package io.tidemark.sim.groups;
 
+import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupState;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.ClassicDescription;
@@ -25,6 +26,9 @@ final class SimGroup {
 
     /** The members that have ended, and of which no late commit has been sent yet. */
     final List<Application> ended = new ArrayList<>();
+
+    /** One line for each time that a member has lost its place. */
+    final List<String> fenced = new ArrayList<>();
 
     private final RunChecks cluster;
     private final SortedMap<TopicPartition, BitSet> delivered = new TreeMap<>();
@@ -85,16 +89,27 @@ final class SimGroup {
     /** Whether each partition has one owner, and all members and the coordinator's description agree that nothing is left to do. */
     boolean isStable(Response description) {
         Set<String> described;
+        boolean isConverting;
         if (description instanceof ClassicDescription classic && classic.state() == GroupState.STABLE) {
             described = classic.members().keySet();
+            isConverting = classic.leader().isEmpty();
         } else if (description instanceof ConsumerDescription group && group.state() == GroupState.STABLE) {
             described = group.members().keySet();
+            isConverting = group.members().values().stream().allMatch(ConsumerMember::isGuest);
         } else {
             return false;
         }
-        return described.equals(members.stream().map(Application::memberId).collect(Collectors.toSet()))
-                && members.stream().allMatch(member -> member.isSettled() && member.epoch() == epochOf(description))
+        return !isConverting
+                && described.equals(members.stream().map(Application::memberId).collect(Collectors.toSet()))
+                && members.stream().allMatch(member -> member.isSettled() && member.epoch() == epochOf(member, description))
                 && partitions().stream().allMatch(partition -> owners(partition).size() == 1);
+    }
+
+    /** A guest keeps its generation while its partitions stay. */
+    private static int epochOf(Application member, Response description) {
+        ConsumerMember stored =
+                description instanceof ConsumerDescription group ? group.members().get(member.memberId()) : null;
+        return stored != null && stored.isGuest() ? stored.ownership().epoch() : epochOf(description);
     }
 
     static int epochOf(Response description) {

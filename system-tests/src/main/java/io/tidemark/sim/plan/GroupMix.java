@@ -34,6 +34,7 @@ final class GroupMix {
         }
         GroupMix groups = new GroupMix(plan, random);
         groups.addGroup("a");
+        groups.mixProtocols(random.fork("protocols"));
         if (random.oneIn(2)) {
             groups.addGroup(random.oneIn(2) ? "b" : "c");
         } else {
@@ -75,6 +76,15 @@ final class GroupMix {
                 }
             }
             add(group, protocol, instance, startMs);
+        }
+    }
+
+    /** In one plan of three, each process so far has either protocol, so that its group converts as they come and go. */
+    private void mixProtocols(SeededRandomness own) {
+        if (own.oneIn(3)) {
+            Protocol classic = own.oneIn(3) ? Protocol.EAGER : Protocol.COOPERATIVE;
+            members.replaceAll(each -> new MemberPlan(
+                    each.id(), each.group(), own.oneIn(2) ? classic : Protocol.CONSUMER, each.instance(), each.steps()));
         }
     }
 

@@ -137,6 +137,7 @@ public final class GroupResponseMapper {
             addMember(wire, id, member.instanceId(), member.client())
                     .setMemberEpoch(member.ownership().epoch())
                     .addAllTopics(member.subscription().topics())
+                    .setGuest(member.isGuest())
                     .setPattern(member.subscription().pattern().regex())
                     .setAssignment(assignment(held, names))
                     .setTarget(assignment(member.target(), names));

@@ -24,7 +24,8 @@ import java.util.TreeSet;
 
 /** Serves the group protocol of KIP-848: ConsumerGroupHeartbeat and ConsumerGroupDescribe. */
 final class ConsumerMembers {
-    private static final int MEMBER_TYPE = 1;
+    private static final int CLASSIC_MEMBER = 0;
+    private static final int CONSUMER_MEMBER = 1;
 
     private final GroupApi groups;
     private final MetadataApi metadata;
@@ -163,6 +164,6 @@ final class ConsumerMembers {
                 member.subscription().pattern().regex(),
                 Assignments.named(metadata, caller, member.ownership().assigned().keySet()),
                 Assignments.named(metadata, caller, member.target()),
-                MEMBER_TYPE);
+                member.isGuest() ? CLASSIC_MEMBER : CONSUMER_MEMBER);
     }
 }
