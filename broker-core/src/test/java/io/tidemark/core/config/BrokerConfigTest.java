@@ -56,6 +56,14 @@ final class BrokerConfigTest {
                 .satisfies(key -> assertThat(key.defaultText()).contains(text));
     }
 
+    @ParameterizedTest
+    @CsvSource({"BIDIRECTIONAL, true, true", "upgrade, true, false", "Downgrade, false, true", "disabled, false, false"})
+    void shouldReadTheMigrationPolicyInAnyCase(String policy, boolean upgrades, boolean downgrades) {
+        BrokerConfig config = valid(Map.of("group.consumer.migration.policy", policy));
+
+        assertThat(List.of(config.groupsUpgrade(), config.groupsDowngrade())).containsExactly(upgrades, downgrades);
+    }
+
     @Test
     void shouldGiveAllSettingsBySubject() {
         // when

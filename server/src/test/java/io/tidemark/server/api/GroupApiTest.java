@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.groups.Bytes;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
@@ -198,6 +199,18 @@ final class GroupApiTest {
         var member = new ShareResponse.Member(CLIENT, null, 1, topics, new TreeSet<>());
         next = new ShareResponse.ShareDescription(GroupState.STABLE, 1, new TreeMap<>(Map.of("m", member)));
         assertThat(error(call(new GroupEvent.Describe(1, "g")))).isEqualTo(TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    @Test
+    void shouldTellTheCoordinatorWhetherAClassicMemberMayDescribeItsTopics() {
+        allow(Access.toGroup(READ, "g"), Access.toTopic(READ, "open"));
+
+        for (String topic : List.of("open", "secret")) {
+            var protocol = new GroupRecord.Protocol("range", Bytes.EMPTY, new TreeSet<>(List.of("open", topic)));
+            call(new GroupEvent.Join(1, "g", MEMBER, CLIENT, 1, 1, "consumer", List.of(protocol), true, true));
+        }
+
+        assertThat(submitted).map(each -> ((GroupEvent.Join) each).seesTopics()).containsExactly(true, false);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.tidemark.sim.groups;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.groups.GroupRecord.ClassicHead;
 import io.tidemark.sim.SimCluster;
-import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.plan.MemberPlan;
 import io.tidemark.sim.plan.MemberPlan.Action;
 import io.tidemark.sim.plan.MemberPlan.Protocol;
@@ -40,19 +39,17 @@ final class QuietRoll {
         awaitStable.run();
 
         // The first member of KIP-848 meets a rebalance, or the pause between its two rounds.
+        List<Application> earlier = List.copyOf(group.members);
+        int generation = group.checks.image().epoch();
         start(classic);
         if (random.oneIn(2)) {
-            List<Application> all = List.copyOf(group.members);
-            int generation = group.checks.image().epoch();
             var unused = cluster.world().runUntil(() -> group.checks.image().epoch() > generation, STEP_WITHIN);
-            all.forEach(member -> member.take(Action.PAUSE));
-            start(Protocol.CONSUMER);
-            cluster.world().run(Application.TURN.dividedBy(2));
-            all.forEach(member -> member.take(Action.RESUME));
-        } else {
-            cluster.world().run(Duration.ofMillis(random.nextInt(SimSettings.GROUP_HEARTBEAT_MS)));
-            start(Protocol.CONSUMER);
         }
+        earlier.forEach(member -> member.take(Action.PAUSE));
+        cluster.world().run(Application.TURN.dividedBy(4));
+        start(Protocol.CONSUMER);
+        cluster.world().run(Application.TURN.dividedBy(2));
+        earlier.forEach(member -> member.take(Action.RESUME));
         awaitStable.run();
 
         stopConsumers();
