@@ -28,6 +28,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -180,6 +181,30 @@ final class KafkaGroupsIT {
                 id -> id.equals(ours)
                         ? started(driver.member(group, group, id))
                         : java(Clients.NEWEST, "uniform", group, id, group));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KAFKA_PYTHON", "CONFLUENT_KAFKA", "KAFKAJS"})
+    void shouldConvertAClassicGroupForTidemarksClientAndBack(Client client) throws Exception {
+        assumeFalse(PEER, "Kafka has no gRPC");
+        String group = create("converted-" + client.name());
+        Member old = started(Member.process(client.command(cluster.bootstrap()), group + " " + group + " old", directory));
+        awaitStable(group, "old");
+
+        Member ours = started(new NativeDriver(((TidemarkCluster) cluster).local().bootstrapEndpoints()).member(group, group, "new"));
+        Map<String, List<Integer>> shares = awaitStable(group, "old", "new");
+        produce(group);
+
+        assertThat(describe(group).members()).allMatch(each -> each.upgraded().orElseThrow() == each.clientId().equals("new"));
+        awaitRecords(ours, at(0, shares.get("new")));
+        awaitCommitted(group, 1);
+
+        ours.stop().close();
+        eventually(() -> assertThat(describe(group).type()).isEqualTo(GroupType.CLASSIC));
+        awaitStable(group, "old");
+        produce(group);
+
+        awaitRecords(old, at(0, shares.get("old")), at(1, ALL));
     }
 
     @ParameterizedTest

@@ -110,8 +110,10 @@ final class StreamsAndConnectIT {
         StreamsApplication.createTopics(admin, "refused");
         List<String> command = StreamsApplication.command("refused", cluster.bootstrap(), directory.resolve("refused"));
         command.add("group.protocol=streams");
+        String message = "The cluster does not support the STREAMS group protocol";
 
-        assertThat(Program.run(command).err()).contains("UnsupportedVersionException", "to PENDING_ERROR");
+        assertThat(Program.run(command).err()).contains("UnsupportedVersionException", message, "to PENDING_ERROR");
+        assertThat(Path.of("../docs/kafka-differences.md")).content().contains(message);
     }
 
     private void killAndCheck(Application application, int round) throws Exception {
