@@ -25,7 +25,7 @@ final class GroupRunTest {
     @Test
     void shouldViolateNothingAndShowAllThatIsCounted() {
         RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1))
-                .run(Seeds.from(1, 30), seed -> run(seed, GROUPS, Trace.OFF), result -> {});
+                .run(Seeds.from(1, 39), seed -> run(seed, GROUPS, Trace.OFF), result -> {});
 
         assertThat(report.violations())
                 .as("replay with ./tidemark-sim replay SEED --groups-one-in 1")
@@ -40,7 +40,7 @@ final class GroupRunTest {
         "LOAD_APPLIES_TOMBSTONES, ShardEqualsLog, 1",
         "RESPONSE_WHEN_COMMITTED, OneAssignment, 1",
         "REVOCATION_IS_CONFIRMED, OneOwner, 4",
-        "LATE_HEARTBEAT_RELEASES_NOTHING, OneOwner, 31",
+        "LATE_HEARTBEAT_RELEASES_NOTHING, OneOwner, 51",
         "COMMIT_CHECKS_MEMBER, FencedCommits, 1",
         "INSTANCE_HAS_ONE_MEMBER, OneInstance, 1",
         "UNLOAD_RESPONDS_TO_ALL, RespondedOnce, 60",
