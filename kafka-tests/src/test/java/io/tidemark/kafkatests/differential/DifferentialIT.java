@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,13 @@ class DifferentialIT {
             "group.consumer.assignor.offload.enable", "false",
             "controller.quorum.append.linger.ms", "0");
 
+    private static final Map<String, String> KAFKA_QUEUE_SETTINGS = Map.of(
+            "share.coordinator.state.topic.num.partitions", "1",
+            "share.coordinator.state.topic.replication.factor", "1",
+            "share.coordinator.state.topic.min.isr", "1",
+            "group.share.assignment.interval.ms", "0",
+            "group.share.assignor.offload.enable", "false");
+
     private record Versions(int oldest, int newest) {}
 
     private record Call(Step step, int pass, short version) {}
@@ -72,9 +80,12 @@ class DifferentialIT {
                 "configs.txt",
                 "quotas.txt",
                 "settings.txt",
-                "security.txt");
+                "security.txt",
+                "queues.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
-        kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));
+        Map<String, String> settings = new HashMap<>(KAFKA_SETTINGS);
+        settings.putAll(KAFKA_QUEUE_SETTINGS);
+        kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, settings));
         startTidemark(directory);
         try (RawClient client = new RawClient(tidemark.bootstrap(), tls)) {
             for (JsonNode api :

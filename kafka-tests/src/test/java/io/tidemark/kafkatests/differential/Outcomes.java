@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<String, Uuid> ids) {
     private static final Set<String> TEXTS =
-            Set.of("errorMessage", "batchIndexErrorMessage", "documentation", "logDir");
+            Set.of("errorMessage", "batchIndexErrorMessage", "acknowledgeErrorMessage", "documentation", "logDir");
     /** The protocol does not order the elements that have one of these fields. */
     private static final List<String> KEYS = List.of(
             "groupId",
@@ -35,6 +35,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
             "memberId",
             "name",
             "topic",
+            "topicName",
             "resourceName",
             "topicId",
             "user",
@@ -96,13 +97,17 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
         if (api == ApiKeys.CREATE_TOPICS && field.equals("configs")) {
             return element.get("configSource").asInt() == 1;
         }
+        // Tidemark keeps the state of queues with their groups.
+        if (key(element).startsWith("__share_group_state")) {
+            return false;
+        }
         return !key(element).matches("pass\\d\\..*") || key(element).startsWith(prefix);
     }
 
     private String value(String field, JsonNode node) {
         String text = node.asText();
         return switch (field) {
-            case "errorCode", "partitionErrorCode", "topicConfigErrorCode" ->
+            case "errorCode", "partitionErrorCode", "topicConfigErrorCode", "acknowledgeErrorCode" ->
                 Errors.forCode(node.shortValue()).name();
             case "host" -> address.startsWith(text + ":") ? "own" : text;
             case "port" -> address.endsWith(":" + text) ? "own" : text;
@@ -149,6 +154,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     static String errors(JsonNode outcome) {
         Set<String> errors = new TreeSet<>(outcome.findValuesAsText("errorCode"));
         errors.addAll(outcome.findValuesAsText("partitionErrorCode"));
+        errors.addAll(outcome.findValuesAsText("acknowledgeErrorCode"));
         errors.addAll(outcome.findValuesAsText("connection"));
         errors.remove("NONE");
         return String.join(" ", errors);

@@ -82,7 +82,7 @@ final class ShareOffsetChanges {
             List<DeleteShareGroupOffsetsMessages.TopicResult> deleted = new ArrayList<>();
             if (response instanceof ShareResponse.TopicResults results) {
                 results.errors().forEach((topic, error) -> deleted.add(new DeleteShareGroupOffsetsMessages.TopicResult(
-                        topic, idOf(exchange.caller(), topic), Codes.error(error), message(error))));
+                        topic, error == GroupError.NONE ? idOf(exchange.caller(), topic) : Absent.TOPIC_ID, Codes.error(error), message(error))));
             }
             return new DeleteShareGroupOffsetsMessages.Response(
                     Codes.error(DeleteShareGroupOffsetsMessages.API, exchange, response), Codes.message(response), deleted);
