@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasResult;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -114,6 +115,38 @@ final class KafkaToolsIT {
             eventually(() ->
                     assertThat(run("ConfigCommand", "--describe " + entity)).doesNotContain(key));
         });
+    }
+
+    /** KAFKA-20910: a seek holds although the leader still has the queue's state. */
+    @Test
+    void shouldListDescribeResetAndDeleteAQueue() throws Exception {
+        String tool = "ShareGroupCommand";
+        try (JavaQueue queue = new JavaQueue(cluster, admin, new NewTopic("jobs", 1, (short) 3))) {
+            queue.produce(0, 4);
+            var member = queue.join(Map.of("client.id", "worker"));
+            JavaQueue.work(member, 4, each -> each.offset() == 2 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
+
+            assertThat(run(tool, "--list --state stable")).containsPattern("jobs +Stable");
+            assertThat(run("GroupsCommand", "--list")).containsPattern("jobs +Share +share");
+            assertThat(run("ConsumerGroupCommand", "--list")).doesNotContain("jobs");
+            assertThat(run(tool, "--describe --all-groups")).containsPattern("jobs +jobs +0 +2 +1\\s");
+            assertThat(run(tool, "--describe --group jobs --state")).containsPattern("Stable +1\\s");
+            assertThat(run(tool, "--describe --group jobs --members --verbose")).contains("worker", "jobs:0");
+            assertThat(tools.run(tool, "--delete --group jobs").out()).contains("GroupNotEmptyException");
+            assertThat(JavaQueue.accept(member, 1)).containsExactly("2#2");
+            member.close();
+
+            String reset = "--reset-offsets --group jobs ";
+            assertThat(run(tool, reset + "--all-topics --to-latest --dry-run")).containsPattern("jobs +0 +4\\s");
+            assertThat(run(tool, reset + "--topic jobs --to-earliest --execute")).containsPattern("jobs +0 +0\\s");
+            var next = queue.join(Map.of());
+            assertThat(JavaQueue.accept(next, 4)).containsExactly("0#1", "1#1", "2#1", "3#1");
+            next.close();
+        }
+        assertThat(run(tool, "--delete-offsets --group jobs --topic jobs")).containsPattern("jobs +Successful");
+        assertThat(run(tool, "--describe --group jobs")).contains("no offset information");
+        assertThat(run(tool, "--delete --group jobs")).contains("successful");
+        assertThat(run(tool, "--list")).doesNotContain("jobs");
     }
 
     @Test
@@ -315,7 +348,8 @@ final class KafkaToolsIT {
     @Test
     void shouldDescribeTheFeatures() {
         assertThat(run("FeatureCommand", "describe").replaceAll("\\s+", " "))
-                .contains("group.version SupportedMinVersion: 0 SupportedMaxVersion: 1 FinalizedVersionLevel: 1");
+                .contains("group.version SupportedMinVersion: 0 SupportedMaxVersion: 1 FinalizedVersionLevel: 1")
+                .contains("share.version SupportedMinVersion: 0 SupportedMaxVersion: 2 FinalizedVersionLevel: 2");
     }
 
     private void changeAndRestore(String entity, String setting, String synonym) {
