@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Describes and changes consumer groups. Obtained from {@link Admin#groups}. Thread-safe. Requests are retried until
+ * Describes and changes consumer groups and queues. Obtained from {@link Admin#groups}. Thread-safe. Requests are retried until
  * the admin's timeout, and futures fail with a {@link TidemarkException}.
  */
 public final class GroupAdmin {
@@ -49,7 +49,7 @@ public final class GroupAdmin {
         return calls.call(group, GroupMapper.fetchOffsets(group, List.of()));
     }
 
-    /** Returns a group's lag in each partition that has a committed offset. */
+    /** Returns a group's lag in each partition that has a committed offset. For a queue, {@link #queueLag} tells more. */
     public CompletableFuture<List<PartitionLag>> lag(String group) {
         return calls.call(group, GroupAdminMapper.lag(group));
     }
@@ -96,6 +96,34 @@ public final class GroupAdmin {
     /** As {@link #delete(String)}, optionally as a dry run. */
     public CompletableFuture<String> delete(String group, Wire.Effect effect) {
         return calls.call(group, GroupAdminMapper.delete(group).withEffect(effect));
+    }
+
+    /**
+     * Returns a queue's progress in the topics that exist and that the caller may describe; none if the group does not exist. Fails with
+     * GROUP_ID_NOT_FOUND if the group is no queue.
+     */
+    public CompletableFuture<List<QueueProgress>> queueProgress(String group) {
+        return calls.call(group, QueueAdminMapper.progress(group));
+    }
+
+    /** Returns a queue's lag in each partition in which it has started. For another group, all counts are 0. */
+    public CompletableFuture<List<QueueLag>> queueLag(String group) {
+        return calls.call(group, QueueAdminMapper.lag(group));
+    }
+
+    /**
+     * Sets where a queue without members continues, creating it if necessary, and returns each partition's outcome. All records from an
+     * offset on are delivered anew, and none before it. Only an offset and its topic id are used, and it is not checked against the log.
+     * Fails with NON_EMPTY_GROUP if the queue has members.
+     */
+    public CompletableFuture<SortedMap<TopicPartition, ErrorCode>> seekQueue(
+            String group, SortedMap<TopicPartition, CommittedOffset> offsets, Wire.Effect effect) {
+        return calls.call(group, QueueAdminMapper.seek(group, offsets).withEffect(effect));
+    }
+
+    /** Deletes a queue's progress in a topic, and returns the topic. Fails with NON_EMPTY_GROUP if the queue has members. */
+    public CompletableFuture<String> deleteQueueProgress(String group, String topic, Wire.Effect effect) {
+        return calls.call(group, QueueAdminMapper.delete(group, topic).withEffect(effect));
     }
 
     CoordinatorCalls calls() {

@@ -57,14 +57,7 @@ final class GroupAdminMapper {
                 LagServiceGrpc.getDescribeLagMethod(),
                 DescribeLagRequest.newBuilder().setGroup(group).build(),
                 response -> response.getPartitionsList().stream()
-                        .map(each -> new PartitionLag(
-                                GroupMapper.fromWire(each.getPartition()),
-                                GroupMapper.error(each.getErrorValue()),
-                                each.getCommittedOffset(),
-                                each.getLogStartOffset(),
-                                each.getHighWatermark(),
-                                each.getLagRecords(),
-                                each.getLagMs()))
+                        .map(GroupAdminMapper::fromWire)
                         .toList());
     }
 
@@ -83,6 +76,17 @@ final class GroupAdminMapper {
                 GroupServiceGrpc.getDeleteGroupMethod(),
                 DeleteGroupRequest.newBuilder().setGroup(group).build(),
                 response -> group);
+    }
+
+    static PartitionLag fromWire(io.tidemark.wire.v1.PartitionLag wire) {
+        return new PartitionLag(
+                GroupMapper.fromWire(wire.getPartition()),
+                GroupMapper.error(wire.getErrorValue()),
+                wire.getCommittedOffset(),
+                wire.getLogStartOffset(),
+                wire.getHighWatermark(),
+                wire.getLagRecords(),
+                wire.getLagMs());
     }
 
     private static GroupDescription.Summary summary(

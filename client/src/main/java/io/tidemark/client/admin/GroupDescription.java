@@ -19,10 +19,12 @@ public record GroupDescription(Summary summary, int epoch, String assignor, List
         /** Kafka's JoinGroup and SyncGroup; also a group that only stores offsets. */
         CLASSIC,
         /** KIP-848. */
-        CONSUMER
+        CONSUMER,
+        /** A queue: a share group of KIP-932. */
+        SHARE
     }
 
-    /** Kafka's states of both protocols. */
+    /** Kafka's states of all protocols. */
     public enum State {
         /** A state of a newer broker, unknown to this client. */
         UNKNOWN,
@@ -70,7 +72,12 @@ public record GroupDescription(Summary summary, int epoch, String assignor, List
         }
     }
 
-    /** The member that owns each assigned partition. */
+    /** Whether it is a queue, which has {@linkplain GroupAdmin#queueProgress progress} in place of committed offsets. */
+    public boolean isQueue() {
+        return summary.protocol() == Protocol.SHARE;
+    }
+
+    /** The member that owns each assigned partition; in a queue, one of those that share it. */
     public SortedMap<TopicPartition, Member> owners() {
         SortedMap<TopicPartition, Member> owners = new TreeMap<>();
         members.forEach(member -> member.assignment().forEach(partition -> owners.put(partition, member)));

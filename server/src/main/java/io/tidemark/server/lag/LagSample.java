@@ -37,6 +37,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
      * @param records summed over the partitions
      * @param ageMs the maximum over the partitions
      * @param unknownPartitions those whose age is unknown, with or without their records
+     * @param queue summed over the partitions; null unless the group is a queue
      */
     public record Row(
             String group,
@@ -45,14 +46,16 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
             @Nullable String topic,
             long records,
             long ageMs,
-            int unknownPartitions) {}
+            int unknownPartitions,
+            @Nullable QueueCounts queue) {}
 
     /**
      * @param interval between samples. Younger pending offsets are left out, or series would come and go with every sample
+     * @param queues for each queue, the partitions in which it has started
      * @param lags of every position of the groups
      */
     public static LagSample of(
-            long atMs, Duration interval, SortedMap<String, Summary> groups, Map<Position, Lag> lags) {
+            long atMs, Duration interval, SortedMap<String, Summary> groups, Map<String, List<QueueProgress>> queues, Map<Position, Lag> lags) {
         List<Row> rows = new ArrayList<>();
         groups.forEach((group, summary) -> {
             Map<String, List<Lag>> byTopic = new TreeMap<>();
@@ -60,10 +63,17 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
                 byTopic.computeIfAbsent(position.partition().topic(), topic -> new ArrayList<>())
                         .add(lags.get(position));
             }
-            if (byTopic.isEmpty()) {
-                rows.add(new Row(group, summary.state(), summary.members(), null, Lag.UNKNOWN, Lag.UNKNOWN, 0));
+            Map<String, QueueCounts> counts = new TreeMap<>();
+            for (QueueProgress progress : queues.getOrDefault(group, List.of())) {
+                String topic = progress.partition().topic();
+                byTopic.computeIfAbsent(topic, key -> new ArrayList<>())
+                        .add(QueueLag.of(progress, lags).lag());
+                counts.merge(topic, progress.counts(), QueueCounts::plus);
             }
-            byTopic.forEach((topic, partitions) -> rows.add(row(group, summary, topic, partitions)));
+            if (byTopic.isEmpty()) {
+                rows.add(new Row(group, summary.state(), summary.members(), null, Lag.UNKNOWN, Lag.UNKNOWN, 0, null));
+            }
+            byTopic.forEach((topic, partitions) -> rows.add(row(group, summary, topic, partitions, counts.get(topic))));
         });
         rows.sort(WORST_FIRST);
         int kept = Math.min(rows.size(), MAX_ROWS);
@@ -75,7 +85,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
                 StalledOffset.oldestOf(groups, atMs, interval));
     }
 
-    private static Row row(String group, Summary summary, String topic, List<Lag> partitions) {
+    private static Row row(String group, Summary summary, String topic, List<Lag> partitions, @Nullable QueueCounts queue) {
         long records = 0;
         long ageMs = 0;
         int unknown = 0;
@@ -93,6 +103,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
                 topic,
                 records > 0 || hasAllRecords ? records : Lag.UNKNOWN,
                 ageMs > 0 || unknown == 0 ? ageMs : Lag.UNKNOWN,
-                unknown);
+                unknown,
+                queue);
     }
 }

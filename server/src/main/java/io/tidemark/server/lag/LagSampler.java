@@ -5,7 +5,10 @@ import io.tidemark.model.Finding;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /** Keeps a recent {@link LagSample}, so that scrapes and the status page wait for no leader. Samples never overlap. Thread-safe. */
@@ -43,11 +46,20 @@ public final class LagSampler {
     }
 
     private void sample(SortedMap<String, GroupCoordinator.Summary> groups, Duration interval) {
-        List<Position> positions = groups.values().stream()
-                .flatMap(group -> Position.of(group.offsets()).stream())
-                .toList();
+        List<Position> positions = new ArrayList<>();
+        Map<String, List<QueueProgress>> queues = new HashMap<>();
+        groups.forEach((id, group) -> {
+            positions.addAll(Position.of(group.offsets()));
+            if (group.queue() != null) {
+                List<QueueProgress> started = QueueProgress.ofTotals(group.queue(), lags::topicId).stream()
+                        .filter(QueueProgress::hasStarted)
+                        .toList();
+                started.forEach(each -> positions.add(each.position()));
+                queues.put(id, started);
+            }
+        });
         lags.measure(positions, found -> {
-            latest = LagSample.of(clock.wallMs(), interval, groups, found);
+            latest = LagSample.of(clock.wallMs(), interval, groups, queues, found);
             findings = beyondEnd.find(groups, found, lags::mirror, lags::hasFutureEpoch);
             start(interval);
         });

@@ -1,6 +1,5 @@
 package io.tidemark.server.lag;
 
-import io.tidemark.groups.share.ShareState;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import java.util.Map;
@@ -9,7 +8,7 @@ import java.util.Objects;
 /**
  * How far a queue is behind in one partition. Pure.
  *
- * @param lag its records are the unfinished ones and those never delivered, as far as the log still has them
+ * @param lag its records are the unfinished ones and those never delivered
  */
 public record QueueLag(QueueProgress progress, Lag lag) {
     /** @param measured has the position of each progress that has started */
@@ -22,10 +21,9 @@ public record QueueLag(QueueProgress progress, Lag lag) {
             return new QueueLag(progress, span);
         }
         long next = progress.nextOffset();
-        long records = inLog(span, next, Long.MAX_VALUE);
-        for (ShareState.Run run : progress.state().runs()) {
-            records += inLog(span, run.first(), Math.min(next, run.last() + 1));
-        }
+        // Retention may have taken unfinished records, which a leader notices only when it delivers.
+        long unfinished = Math.min(progress.totals().unfinished(), inLog(span, progress.startOffset(), next));
+        long records = unfinished + inLog(span, next, Long.MAX_VALUE);
         long ageMs = records == 0 ? 0 : span.ageMs();
         return new QueueLag(
                 progress, new Lag(ErrorCode.NONE, span.logStartOffset(), span.highWatermark(), records, ageMs));

@@ -3,11 +3,13 @@ package io.tidemark.server.metrics;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.lag.LagSample.Row;
+import io.tidemark.server.lag.QueueCounts;
 import io.tidemark.server.lag.StalledOffset;
 import io.tidemark.text.internal.Escapes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * A {@link LagSample} in Prometheus' text format. It bypasses the registry, so that a scrape sees one whole sample and no series outlives
@@ -43,8 +45,31 @@ public final class LagSeries {
         series.gauge("lag_unknown_partitions", "partitions whose lag is unknown", unknown);
         series.gauge("members", "members of the group", members);
         series.gauge("lag_omitted", "pairs of group and topic that have no series", Map.of("", sample.omitted()));
+        series.addQueues(sample.rows());
         series.addStalled(sample.stalled());
         return series.text.toString();
+    }
+
+    private void addQueues(List<Row> rows) {
+        gauge("held_records", "records that members of a queue hold", counts(rows, QueueCounts::held));
+        gauge("delayed_records", "records that wait for their next attempt", counts(rows, QueueCounts::delayed));
+        gauge("given_up_records", "records that a queue has given up so far", counts(rows, QueueCounts::givenUp));
+        gauge(
+                "pending_dead_letters",
+                "given-up records that are not yet in the dead-letter topic",
+                counts(rows, QueueCounts::pendingDeadLetters));
+    }
+
+    private static Map<String, Number> counts(List<Row> rows, ToLongFunction<QueueCounts> count) {
+        Map<String, Number> values = new LinkedHashMap<>();
+        for (Row row : rows) {
+            if (row.queue() != null) {
+                values.put(
+                        "{group=\"" + escaped(row.group()) + "\",topic=\"" + row.topic() + "\"}",
+                        count.applyAsLong(row.queue()));
+            }
+        }
+        return values;
     }
 
     private void addStalled(List<StalledOffset> stalled) {

@@ -9,6 +9,8 @@ import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupCoordinator.Summary;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupState;
+import io.tidemark.groups.ShareTotals;
+import io.tidemark.groups.share.ShareState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
@@ -84,6 +86,27 @@ final class LagSamplerTest {
         assertThat(requests).hasSize(2);
     }
 
+    @Test
+    void shouldSumTheLagAndTheCountsOfAQueueWhereItHasStarted() {
+        sampler.start(INTERVAL);
+        SortedMap<TopicPartition, ShareTotals> totals = new TreeMap<>();
+        totals.put(new TopicPartition("orders", 0), new ShareTotals(END - 500, END - 20, 10, 4, 2, 1, 7));
+        totals.put(new TopicPartition("orders", 1), ShareTotals.of(ShareState.startingAt(ShareState.UNSET)));
+        totals.put(new TopicPartition("orders", 2), new ShareTotals(END - 9, END, 1, 1, 0, 0, 1));
+        groups.put("q", new Summary(GroupState.STABLE, 2, new TreeMap<>(), new TreeMap<>(), totals));
+
+        assertThat(nextSeries())
+                .map(line -> line.replace("{group=\"q\",topic=\"orders\"}", ""))
+                .contains(
+                        "tidemark_group_lag_records 31",
+                        "tidemark_group_lag_seconds 50.0",
+                        "tidemark_group_lag_unknown_partitions 0",
+                        "tidemark_group_held_records 5",
+                        "tidemark_group_delayed_records 2",
+                        "tidemark_group_pending_dead_letters 1",
+                        "tidemark_group_given_up_records 8");
+    }
+
     // Fails if: a leader that is absent or silent counts as no lag, or holds up the others' figures
     @Test
     void shouldNeverShowAnUnknownLagAsZero() {
@@ -98,8 +121,8 @@ final class LagSamplerTest {
         LagSample sample = sampler.latest();
         assertThat(sample.rows())
                 .containsExactly(
-                        new Row("behind", GroupState.STABLE, 2, "orders", 3, 300, 1),
-                        new Row("unknown", GroupState.STABLE, 2, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 2));
+                        new Row("behind", GroupState.STABLE, 2, "orders", 3, 300, 1, null),
+                        new Row("unknown", GroupState.STABLE, 2, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 2, null));
         assertThat(LagSeries.of(sample)).doesNotContain("records{group=\"unknown", "seconds{group=\"unknown");
         lateResponses.forEach(Runnable::run);
         loops.runAll();

@@ -2,6 +2,7 @@ package io.tidemark.server.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.groups.ShareTotals;
 import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.groups.share.ShareState;
 import io.tidemark.groups.share.ShareState.Run;
@@ -20,7 +21,7 @@ final class QueueLagTest {
             new ShareState.Dead(ShareState.Cause.REJECTED, new SharePolicy.DeadLetters("dlq.orders", "", true));
 
     /** Ten unfinished records below 100. */
-    static final ShareState STATE = new ShareState(
+    private static final ShareState STATE = new ShareState(
             100,
             List.of(
                     new Run(10, 10, 1, Status.DEAD, 0, "", DEAD),
@@ -31,8 +32,8 @@ final class QueueLagTest {
             7);
 
     @ParameterizedTest
-    @CsvSource({"0, 100, 10", "0, 150, 60", "31, 150, 56", "120, 150, 30", "0, 42, 8", "50, 100, 0"})
-    void shouldCountTheUnfinishedAndUndeliveredRecordsThatTheLogHas(long start, long end, long records) {
+    @CsvSource({"0, 100, 10", "0, 150, 60", "96, 150, 54", "120, 150, 30", "0, 90, 10", "100, 100, 0"})
+    void shouldCountTheUnfinishedAndUndeliveredRecordsWithinTheLog(long start, long end, long records) {
         QueueLag lag = lag(STATE, log(start, end));
 
         assertThat(lag.lag()).isEqualTo(new Lag(ErrorCode.NONE, start, end, records, records == 0 ? 0 : 900));
@@ -66,7 +67,7 @@ final class QueueLagTest {
     }
 
     private static QueueLag lag(ShareState state, Lag measured) {
-        QueueProgress progress = new QueueProgress(new TopicPartition("orders", 0), new TopicId(1, 1), state);
+        QueueProgress progress = new QueueProgress(new TopicPartition("orders", 0), new TopicId(1, 1), ShareTotals.of(state));
         return QueueLag.of(progress, Map.of(progress.position(), measured));
     }
 }

@@ -186,6 +186,9 @@ final class SecurityIT {
                     "DeleteOffsets",
                     "DescribeGroup",
                     "DeleteGroup",
+                    "FetchQueueProgress",
+                    "SeekQueue",
+                    "DeleteQueueProgress",
                     "DescribeGroupSettings",
                     "AlterGroupSettings",
                     "DescribeLag" -> "group: 'secret'";
@@ -413,6 +416,11 @@ final class SecurityIT {
                         "ValidateDeleteRecords",
                         "ValidateCommitOffsets",
                         "ValidateDeleteOffsets",
+                        "FetchQueueProgress",
+                        "SeekQueue",
+                        "DeleteQueueProgress",
+                        "ValidateSeekQueue",
+                        "ValidateDeleteQueueProgress",
                         "ValidateDeleteGroup");
     }
 

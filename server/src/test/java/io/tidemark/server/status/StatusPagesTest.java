@@ -61,8 +61,8 @@ final class StatusPagesTest {
                         1_700_000_000_000L,
                         9,
                         List.of(
-                                new LagSample.Row("<b>illing", GroupState.STABLE, 2, "orders", 40, 61_000, 0),
-                                new LagSample.Row("audit", GroupState.EMPTY, 0, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 3)),
+                                new LagSample.Row("<b>illing", GroupState.STABLE, 2, "orders", 40, 61_000, 0, null),
+                                new LagSample.Row("audit", GroupState.EMPTY, 0, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 3, null)),
                         7,
                         List.of()),
                 office);
@@ -174,7 +174,7 @@ final class StatusPagesTest {
                 1,
                 groups.size(),
                 groups.stream()
-                        .map(group -> new LagSample.Row(group, GroupState.STABLE, 1, "orders", 1, 1, 0))
+                        .map(group -> new LagSample.Row(group, GroupState.STABLE, 1, "orders", 1, 1, 0, null))
                         .toList(),
                 0,
                 List.of());

@@ -5,6 +5,8 @@ import io.tidemark.model.TopicId;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.lag.Position;
+import io.tidemark.server.lag.QueueCounts;
+import io.tidemark.server.lag.QueueLag;
 import io.tidemark.wire.internal.v1.MeasureLagRequest;
 import io.tidemark.wire.internal.v1.MeasureLagResponse;
 import io.tidemark.wire.v1.PartitionLag;
@@ -49,6 +51,21 @@ public final class LagMapper {
                 .setHighWatermark(lag.highWatermark())
                 .setLagRecords(lag.records())
                 .setLagMs(lag.ageMs())
+                .build();
+    }
+
+    public static PartitionLag toWire(QueueLag queue) {
+        return toWire(queue.progress().position(), queue.lag()).toBuilder()
+                .setQueue(toWire(queue.progress().counts()))
+                .build();
+    }
+
+    public static io.tidemark.wire.v1.QueueCounts toWire(QueueCounts counts) {
+        return io.tidemark.wire.v1.QueueCounts.newBuilder()
+                .setHeld(counts.held())
+                .setDelayed(counts.delayed())
+                .setPendingDeadLetters(counts.pendingDeadLetters())
+                .setGivenUp(counts.givenUp())
                 .build();
     }
 

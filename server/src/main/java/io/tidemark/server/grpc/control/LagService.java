@@ -37,6 +37,7 @@ public final class LagService extends LagServiceGrpc.LagServiceImplBase {
     private static DescribeLagResponse toWire(LagApi.Described described) {
         DescribeLagResponse.Builder response = DescribeLagResponse.newBuilder();
         described.partitions().forEach((position, lag) -> response.addPartitions(LagMapper.toWire(position, lag)));
+        described.queue().forEach(each -> response.addPartitions(LagMapper.toWire(each)));
         return Responses.withError(response.build(), described.error(), described.message());
     }
 }

@@ -6,6 +6,8 @@ import io.grpc.ServiceDescriptor;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.Response;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
@@ -22,13 +24,18 @@ import io.tidemark.wire.v1.DeleteGroupRequest;
 import io.tidemark.wire.v1.DeleteGroupResponse;
 import io.tidemark.wire.v1.DeleteOffsetsRequest;
 import io.tidemark.wire.v1.DeleteOffsetsResponse;
+import io.tidemark.wire.v1.DeleteQueueProgressRequest;
 import io.tidemark.wire.v1.DescribeGroupRequest;
 import io.tidemark.wire.v1.FetchOffsetsRequest;
+import io.tidemark.wire.v1.FetchQueueProgressRequest;
 import io.tidemark.wire.v1.FindCoordinatorRequest;
 import io.tidemark.wire.v1.GroupHeartbeatRequest;
 import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.ListGroupsRequest;
+import io.tidemark.wire.v1.SeekQueueRequest;
+import io.tidemark.wire.v1.SeekQueueResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -40,6 +47,8 @@ public final class GroupMethods implements UnaryService.Methods {
     private static final Set<String> VALIDATIONS = Set.of(
             GroupServiceGrpc.getValidateCommitOffsetsMethod().getFullMethodName(),
             GroupServiceGrpc.getValidateDeleteOffsetsMethod().getFullMethodName(),
+            GroupServiceGrpc.getValidateSeekQueueMethod().getFullMethodName(),
+            GroupServiceGrpc.getValidateDeleteQueueProgressMethod().getFullMethodName(),
             GroupServiceGrpc.getValidateDeleteGroupMethod().getFullMethodName());
 
     private final GroupApi api;
@@ -74,7 +83,7 @@ public final class GroupMethods implements UnaryService.Methods {
         } else if (request instanceof DeleteGroupRequest delete) {
             api.delete(caller, delete.getGroup(), respond);
         } else {
-            GroupEvent.GroupRequest event = fromWire(request, host, respond);
+            GroupEvent.GroupRequest event = fromWire(caller, request, host, respond);
             if (event != null) {
                 return api.call(
                         caller, validateOnly ? new GroupEvent.Validation(event.group(), event) : event, respond);
@@ -84,7 +93,8 @@ public final class GroupMethods implements UnaryService.Methods {
     }
 
     /** Null after it has refused a malformed request. */
-    private GroupEvent.@Nullable GroupRequest fromWire(Object request, String host, Consumer<Response> respond) {
+    private GroupEvent.@Nullable GroupRequest fromWire(
+            Caller caller, Object request, String host, Consumer<Response> respond) {
         long token = api.newToken();
         try {
             if (request instanceof GroupHeartbeatRequest heartbeat) {
@@ -95,6 +105,12 @@ public final class GroupMethods implements UnaryService.Methods {
                 return GroupRequestMapper.fetch(token, fetch);
             } else if (request instanceof DeleteOffsetsRequest delete) {
                 return GroupRequestMapper.delete(token, delete);
+            } else if (request instanceof FetchQueueProgressRequest fetch) {
+                return new ShareRequest.ReadStates(token, fetch.getGroup());
+            } else if (request instanceof DeleteQueueProgressRequest delete) {
+                return new ShareRequest.DeleteStates(token, delete.getGroup(), new TreeSet<>(Set.of(delete.getTopic())));
+            } else if (request instanceof SeekQueueRequest seek) {
+                return QueueAdminMapper.seek(token, seek, topicIds(caller));
             }
             return new GroupEvent.Describe(token, ((DescribeGroupRequest) request).getGroup());
         } catch (IllegalArgumentException e) {
@@ -112,6 +128,13 @@ public final class GroupMethods implements UnaryService.Methods {
                 : GroupResponseMapper.error(error);
     }
 
+    private Function<String, Optional<TopicId>> topicIds(Caller caller) {
+        return topic -> Optional.ofNullable(metadata.lookUp(caller, new TopicSelection.ByName(List.of(topic)))
+                .topics()
+                .get(0)
+                .id());
+    }
+
     private Message toWire(Caller caller, Object request, Response response) {
         Function<TopicId, String> names = id -> metadata.lookUp(caller, new TopicSelection.ById(List.of(id)))
                 .topics()
@@ -121,6 +144,10 @@ public final class GroupMethods implements UnaryService.Methods {
             return GroupResponseMapper.located(metadata, caller, located.brokerId());
         } else if (response instanceof Response.Assigned assigned) {
             return GroupResponseMapper.assigned(assigned, names);
+        } else if (response instanceof Response.PartitionResults results && request instanceof SeekQueueRequest) {
+            return SeekQueueResponse.newBuilder()
+                    .addAllResults(GroupResponseMapper.results(results))
+                    .build();
         } else if (response instanceof Response.PartitionResults results) {
             return request instanceof CommitOffsetsRequest
                     ? CommitOffsetsResponse.newBuilder()
@@ -137,6 +164,12 @@ public final class GroupMethods implements UnaryService.Methods {
             return GroupResponseMapper.described(group, names);
         } else if (response instanceof Response.ClassicDescription group) {
             return GroupResponseMapper.described(group, caller::sees);
+        } else if (response instanceof ShareResponse.ShareDescription queue) {
+            return GroupResponseMapper.described(queue, names);
+        } else if (response instanceof ShareResponse.States states) {
+            return QueueAdminMapper.progress(states, topicIds(caller));
+        } else if (response instanceof ShareResponse.TopicResults results) {
+            return QueueAdminMapper.deleted(results);
         }
         return DeleteGroupResponse.getDefaultInstance();
     }

@@ -4,6 +4,7 @@ import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.Response;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.kafka.wire.ConsumerAssignment;
 import io.tidemark.kafka.wire.ConsumerSubscription;
 import io.tidemark.model.BrokerRegistration;
@@ -114,10 +115,7 @@ public final class GroupResponseMapper {
         listed.groups()
                 .forEach(group -> wire.addGroupsBuilder()
                         .setGroup(group.group())
-                        .setProtocol(
-                                group.isClassic()
-                                        ? GroupProtocol.GROUP_PROTOCOL_CLASSIC
-                                        : GroupProtocol.GROUP_PROTOCOL_CONSUMER)
+                        .setProtocol(GroupProtocol.valueOf("GROUP_PROTOCOL_" + group.type().name()))
                         .setProtocolType(group.protocolType())
                         .setState(state(group.state())));
         return wire.build();
@@ -176,6 +174,19 @@ public final class GroupResponseMapper {
                             .setTopic(topic.topic())
                             .addAllPartitions(topic.partitions()));
         });
+        return wire.build();
+    }
+
+    static DescribeGroupResponse described(ShareResponse.ShareDescription queue, Function<TopicId, String> names) {
+        DescribeGroupResponse.Builder wire = DescribeGroupResponse.newBuilder()
+                .setProtocol(GroupProtocol.GROUP_PROTOCOL_SHARE)
+                .setProtocolType("share")
+                .setState(state(queue.state()))
+                .setEpoch(queue.epoch());
+        queue.members().forEach((id, member) -> addMember(wire, id, null, member.client())
+                .setMemberEpoch(member.epoch())
+                .addAllTopics(member.topics())
+                .setAssignment(assignment(member.assignment(), names)));
         return wire.build();
     }
 
