@@ -79,7 +79,7 @@ final class Commands {
             new Entry("client", "Show who uses the brokers, and who is throttled.", () -> ClientCommand.class),
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
-            new Entry("group", "Inspect consumer groups and change their offsets.", () -> GroupCommand.class),
+            new Entry("group", "Inspect groups and queues, and change their offsets.", () -> GroupCommand.class),
             new Entry("txn", "Inspect and abort transactions.", () -> TxnCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
             new Entry("log", "Inspect log files offline.", () -> LogCommand.class),

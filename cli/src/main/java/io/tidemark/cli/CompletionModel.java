@@ -55,7 +55,7 @@ final class CompletionModel {
             return "@file";
         } else if (label.matches("TOPIC(\\[.*)?") || option.equals("--topic") || description.startsWith("topic name")) {
             return "@topic";
-        } else if (label.equals("GROUP") || option.equals("--group")) {
+        } else if (label.equals("GROUP") || option.equals("--group") || option.equals("--queue")) {
             return "@group";
         } else if (description.startsWith("link name")) {
             return "@mirror";

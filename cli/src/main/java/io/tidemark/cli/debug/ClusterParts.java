@@ -160,10 +160,13 @@ final class ClusterParts {
     }
 
     private CompletableFuture<String> group(GroupDescription.Summary summary) {
+        CompletableFuture<? extends List<?>> lags = summary.protocol() == GroupDescription.Protocol.SHARE
+                ? admin.groups().queueLag(summary.group())
+                : admin.groups().lag(summary.group());
         return admin.groups()
                 .describe(summary.group())
                 .thenCombine(
-                        admin.groups().lag(summary.group()),
+                        lags,
                         (group, lag) -> JsonLines.of(new TreeMap<>(Map.of("group", group, "lag", lag))))
                 .orTimeout(timeout.toMillis() / 3, TimeUnit.MILLISECONDS);
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark group}. */
 @Command(
         name = "group",
-        description = "Inspect consumer groups and change their offsets.",
+        description = "Inspect groups and queues, and change their offsets.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark group list",
@@ -35,6 +35,7 @@ public final class GroupCommand {
             name = "list",
             description = {
                 "List all groups.",
+                "A queue has the protocol share.",
                 "Asks every broker. If groups may be missing, the command fails and prints no JSON, YAML or names."
             },
             footerHeading = "%nExamples:%n",

@@ -8,6 +8,7 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
+import io.tidemark.client.admin.QueueProgress;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a group and its offsets, or only its offsets for one topic.",
-            "Refuses a group that has members; with --topic, only if they subscribe to the topic.",
+            "Refuses a group that has members; with --topic, only if they subscribe to the topic or the group is a queue.",
             "Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
@@ -51,10 +52,11 @@ final class GroupDelete extends GroupSubcommand {
     int run(Admin admin) {
         String subject = (topic == null ? "" : "the offsets for topic " + topic + " of ") + "group " + group;
         String what = "cannot delete " + subject;
-        if (require(admin, what, group).members().stream().anyMatch(this::prevents)) {
+        GroupDescription found = require(admin, what, group);
+        if (found.members().stream().anyMatch(member -> found.isQueue() || prevents(member))) {
             throw active(what);
         }
-        List<GroupOffset> offsets = offsets(admin, what, group).values().stream()
+        List<GroupOffset> offsets = positions(admin, what, found).values().stream()
                 .filter(each -> topic == null || each.partition().topic().equals(topic))
                 .toList();
         List<TopicPartition> partitions =
@@ -63,12 +65,17 @@ final class GroupDelete extends GroupSubcommand {
             throw new CommandFailure(
                     ExitCode.FAILED, what + ": it has none", "tidemark group describe lists the group's offsets");
         }
+        warnOfDeadLetters(progress(admin, what, found));
         if (!dryRun.isAsked()) {
             String loss =
                     offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
             confirmation.require(group, "This deletes " + subject + "." + loss, "nothing was deleted");
         }
-        delete(admin, what, partitions);
+        if (found.isQueue() && topic != null) {
+            unlessActive(what, admin.groups().deleteQueueProgress(group, topic, dryRun.effect()));
+        } else {
+            delete(admin, what, partitions);
+        }
         JsonObject json = new JsonObject();
         json.addProperty("group", group);
         json.addProperty("topic", topic);
@@ -76,6 +83,16 @@ final class GroupDelete extends GroupSubcommand {
         json.add("offsets", GroupFormat.array(offsets, GroupFormat::json));
         output.output().sentence(json, group, (dryRun.isAsked() ? "would delete " : "deleted ") + subject);
         return ExitCode.OK;
+    }
+
+    private void warnOfDeadLetters(List<QueueProgress> progress) {
+        long pending = progress.stream()
+                .filter(each -> topic == null || each.partition().topic().equals(topic))
+                .mapToLong(each -> each.counts().pendingDeadLetters())
+                .sum();
+        if (pending > 0) {
+            output.output().note("warning: given-up records that would never reach the dead-letter topic: " + pending);
+        }
     }
 
     private boolean prevents(GroupDescription.Member member) {

@@ -10,9 +10,13 @@ import io.tidemark.cli.support.PropertyTable;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
+import io.tidemark.client.admin.QueueProgress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -20,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark group describe}. */
 @Command(
         name = "describe",
-        description = "Show a group's members, their partitions, and its committed offsets.",
+        description = "Show a group's members, their partitions, and its offsets or a queue's progress.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark group describe billing", "  tidemark group describe billing -o json"})
 final class GroupDescribe extends GroupSubcommand {
@@ -34,17 +38,20 @@ final class GroupDescribe extends GroupSubcommand {
     int run(Admin admin) {
         String what = "cannot describe group " + group;
         GroupDescription found = require(admin, what, group);
-        print(output.output(), found, offsets(admin, what, group).values());
+        print(output.output(), found, offsets(admin, what, group).values(), progress(admin, what, found));
         return ExitCode.OK;
     }
 
-    static void print(Output out, GroupDescription group, Collection<GroupOffset> offsets) {
+    static void print(Output out, GroupDescription group, Collection<GroupOffset> offsets, List<QueueProgress> progress) {
         GroupDescription.Summary summary = group.summary();
         JsonObject json = GroupFormat.json(summary);
         json.addProperty("epoch", group.epoch());
         json.addProperty("assignor", group.assignor());
         json.add("members", GroupFormat.array(group.members(), GroupDescribe::json));
         json.add("offsets", GroupFormat.array(offsets, GroupDescribe::json));
+        if (group.isQueue()) {
+            json.add("progress", GroupFormat.array(progress, GroupDescribe::json));
+        }
         out.facts(
                 json,
                 new PropertyTable(GroupFormat.text(summary.group()))
@@ -58,6 +65,7 @@ final class GroupDescribe extends GroupSubcommand {
                                 group.epoch())
                         .with("members", group.members().size()));
         section(out, members(group), group.members());
+        section(out, progressListing(), progress);
         section(out, offsets(offsets), offsets);
         offsets.stream()
                 .map(GroupOffset::link)
@@ -82,6 +90,20 @@ final class GroupDescribe extends GroupSubcommand {
         return offsets.stream().allMatch(each -> each.link().isEmpty())
                 ? listing
                 : listing.text("COPIED BY", each -> GroupFormat.text(each.link()));
+    }
+
+    private static Listing<QueueProgress> progressListing() {
+        Listing<QueueProgress> offsets = Listing.<QueueProgress>of(
+                        GroupDescribe::json, each -> PartitionName.of(each.partition()))
+                .text("PARTITION", each -> PartitionName.of(each.partition()))
+                .amount("START", each -> GroupFormat.number(ifSet(each.startOffset())))
+                .amount("NEXT", each -> GroupFormat.number(ifSet(each.nextOffset())));
+        return GroupFormat.withCounts(offsets, each -> Optional.of(each.counts()))
+                .number("PENDING DEAD LETTERS", each -> each.counts().pendingDeadLetters());
+    }
+
+    private static @Nullable Long ifSet(long offset) {
+        return offset < 0 ? null : offset;
     }
 
     private static <T> void section(Output out, Listing<T> listing, Collection<T> items) {
@@ -127,6 +149,15 @@ final class GroupDescribe extends GroupSubcommand {
         if (member.isGuest()) {
             json.addProperty("protocol", "classic");
         }
+        return json;
+    }
+
+    private static JsonObject json(QueueProgress progress) {
+        JsonObject json = GroupFormat.json(progress.partition());
+        json.addProperty("topicId", progress.topicId());
+        json.addProperty("startOffset", ifSet(progress.startOffset()));
+        json.addProperty("nextOffset", ifSet(progress.nextOffset()));
+        GroupFormat.add(json, progress.counts());
         return json;
     }
 

@@ -5,13 +5,14 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Failures;
 import io.tidemark.cli.support.Printable;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupDescription;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark group export}. */
 @Command(
         name = "export",
-        description = "Write a group's committed offsets as JSON, for tidemark group import.",
+        description = "Write a group's or a queue's offsets as JSON, for tidemark group import.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark group export billing -f billing.json", "  tidemark group export billing > billing.json"})
 final class GroupExport extends GroupSubcommand {
@@ -41,8 +42,10 @@ final class GroupExport extends GroupSubcommand {
     @Override
     int run(Admin admin) {
         String what = "cannot export group " + group;
-        boolean isActive = !require(admin, what, group).members().isEmpty();
-        Collection<GroupOffset> offsets = offsets(admin, what, group).values();
+        GroupDescription found = require(admin, what, group);
+        List<GroupOffset> offsets = positions(admin, what, found).values().stream()
+                .filter(each -> !found.isQueue() || each.offset() >= 0)
+                .toList();
         if (offsets.isEmpty()) {
             throw new CommandFailure(ExitCode.FAILED, what + ": it has no committed offsets");
         }
@@ -55,7 +58,11 @@ final class GroupExport extends GroupSubcommand {
             create(file, text);
             err.println("wrote " + offsets.size() + " offsets to " + Printable.of(file.toString()));
         }
-        if (isActive) {
+        if (found.isQueue()) {
+            err.println("these are a queue's start offsets: import them with --queue; finished records after them are"
+                    + " then delivered again");
+        }
+        if (!found.members().isEmpty()) {
             err.println("the group has active members, so these offsets may already be out of date");
         }
         err.flush();

@@ -3,10 +3,13 @@ package io.tidemark.cli.group;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.Output;
 import io.tidemark.client.admin.GroupDescription;
+import io.tidemark.client.admin.QueueCounts;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -65,6 +68,24 @@ public final class GroupFormat {
         json.addProperty("topicId", offset.topicId());
         json.addProperty("metadata", offset.metadata());
         return json;
+    }
+
+    static void add(JsonObject json, QueueCounts counts) {
+        json.addProperty("held", counts.held());
+        json.addProperty("delayed", counts.delayed());
+        json.addProperty("pendingDeadLetters", counts.pendingDeadLetters());
+        json.addProperty("givenUp", counts.givenUp());
+    }
+
+    /** @param counts is empty for a row that is not of a queue */
+    static <T> Listing<T> withCounts(Listing<T> listing, Function<T, Optional<QueueCounts>> counts) {
+        return listing.amount("HELD", row -> count(counts.apply(row).map(QueueCounts::held)))
+                .amount("DELAYED", row -> count(counts.apply(row).map(QueueCounts::delayed)))
+                .amount("GIVEN UP", row -> count(counts.apply(row).map(QueueCounts::givenUp)));
+    }
+
+    private static String count(Optional<Long> count) {
+        return number(count.orElse(null));
     }
 
     static <T> JsonArray array(Collection<T> items, Function<T, JsonElement> json) {

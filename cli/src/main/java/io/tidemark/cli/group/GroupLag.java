@@ -7,10 +7,9 @@ import io.tidemark.cli.support.WatchOptions;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.client.admin.GroupList;
-import io.tidemark.client.admin.PartitionLag;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,7 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "lag",
         description = {
             "Show how far groups are behind, in records and in seconds.",
-            "The seconds are the age of the oldest unread record. Fails if a partition's leader gives no figures."
+            "The seconds are the age of the oldest unread record. Fails if a partition's leader gives no figures.",
+            "A queue's lag is its unfinished and undelivered records; its held, delayed and given-up ones are shown too."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark group lag", "  tidemark group lag billing --watch", "  tidemark group lag billing -o json"
@@ -76,9 +76,10 @@ final class GroupLag extends GroupSubcommand {
             }
             found.ifPresent(group -> groups.put(id, group));
         });
-        Map<String, List<PartitionLag>> lags = askAll(what, groups.keySet(), admin.groups()::lag);
-        List<LagReport> reports = new ArrayList<>();
-        groups.forEach((id, group) -> reports.add(LagReport.of(group, lags.getOrDefault(id, List.of()))));
-        return reports;
+        return List.copyOf(askAll(
+                        what,
+                        groups.keySet(),
+                        id -> LagReport.measure(admin.groups(), Objects.requireNonNull(groups.get(id))))
+                .values());
     }
 }

@@ -74,7 +74,7 @@ final class GroupSeek extends OffsetsCommand {
         topicIds.forEach((partition, topicId) -> {
             long offset;
             if (target instanceof SeekTarget.Shift shift) {
-                offset = shifted(partition, before.get(partition), shift.records());
+                offset = shifted(partition, offsetOf(before.get(partition)), shift.records());
             } else {
                 offset = target instanceof SeekTarget.Absolute absolute
                         ? absolute.offset()
@@ -85,7 +85,7 @@ final class GroupSeek extends OffsetsCommand {
         return change(admin, before, wanted);
     }
 
-    private long shifted(TopicPartition partition, @Nullable GroupOffset committed, long records) {
+    private long shifted(TopicPartition partition, @Nullable Long committed, long records) {
         if (committed == null) {
             throw new CommandFailure(
                     ExitCode.FAILED,
@@ -93,7 +93,7 @@ final class GroupSeek extends OffsetsCommand {
                     "leave out --topic, or name single partitions");
         }
         // Any client may have committed an offset near Long.MAX_VALUE.
-        return Math.min(committed.offset(), Long.MAX_VALUE - Math.max(0, records)) + records;
+        return Math.min(committed, Long.MAX_VALUE - Math.max(0, records)) + records;
     }
 
     /** The partitions of {@code --topic}, with their topic ids. */

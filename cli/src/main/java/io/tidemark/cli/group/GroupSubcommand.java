@@ -9,6 +9,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.client.admin.GroupList;
+import io.tidemark.client.admin.QueueProgress;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
@@ -63,6 +64,22 @@ abstract class GroupSubcommand implements Callable<Integer> {
                                 each.commitTimeMs(),
                                 each.link())));
         return offsets;
+    }
+
+    final List<QueueProgress> progress(Admin admin, String what, GroupDescription group) {
+        return group.isQueue()
+                ? cluster.answer(what, admin.groups().queueProgress(group.summary().group()))
+                : List.of();
+    }
+
+    /** Where a group continues: its committed offsets, and a queue's start offsets, which are -1 where it has not started. */
+    final SortedMap<TopicPartition, GroupOffset> positions(Admin admin, String what, GroupDescription group) {
+        SortedMap<TopicPartition, GroupOffset> positions =
+                offsets(admin, what, group.summary().group());
+        for (QueueProgress each : progress(admin, what, group)) {
+            positions.put(each.partition(), new GroupOffset(each.partition(), each.topicId(), each.startOffset(), "", 0));
+        }
+        return positions;
     }
 
     /** Waits for a change that the coordinator refuses if a member has joined since the command checked. */

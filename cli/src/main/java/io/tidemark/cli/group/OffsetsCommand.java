@@ -23,7 +23,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that sets the offsets of a group without members: it plans, asks for confirmation, commits and reports. */
@@ -40,11 +42,16 @@ abstract class OffsetsCommand extends GroupSubcommand {
     @Parameters(paramLabel = "GROUP", description = "group id; the group is created if it does not exist")
     String group = "";
 
+    @Option(
+            names = "--queue",
+            description = "create the group as a queue if it does not exist; default: as a consumer group")
+    private boolean isQueue;
+
     final String what() {
         return "cannot change the offsets of group " + group;
     }
 
-    /** The committed offsets; fails the command if the group has members. */
+    /** Where the group continues. Also notes whether it is a queue, and fails the command if it has members. */
     final SortedMap<TopicPartition, GroupOffset> offsetsOfInactiveGroup(Admin admin) {
         if (group.isEmpty()) {
             throw new CommandFailure(ExitCode.USAGE, "the group id must not be empty");
@@ -53,10 +60,22 @@ abstract class OffsetsCommand extends GroupSubcommand {
         if (found.isEmpty()) {
             return new TreeMap<>();
         }
+        if (isQueue && !found.get().isQueue()) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    what() + ": it exists, and is not a queue",
+                    "choose another name, or delete it with tidemark group delete");
+        }
+        isQueue = found.get().isQueue();
         if (!found.get().members().isEmpty()) {
             throw active(what());
         }
-        return offsets(admin, what(), group);
+        return positions(admin, what(), found.get());
+    }
+
+    /** Null also where a queue has not started. */
+    final @Nullable Long offsetOf(@Nullable GroupOffset position) {
+        return position == null || (isQueue && position.offset() < 0) ? null : position.offset();
     }
 
     final Map<TopicPartition, Long> listOffsets(
@@ -79,12 +98,18 @@ abstract class OffsetsCommand extends GroupSubcommand {
             plan.forEach(each ->
                     question.add(each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after()));
             question.add("These offsets of group " + group + " will be changed.");
+            if (isQueue) {
+                question.add("The queue delivers all records from there on, also finished ones, and none before.");
+            }
             confirmation.require(group, question, "the offsets of group " + group + " were not changed");
         }
         SortedMap<TopicPartition, CommittedOffset> commits = new TreeMap<>();
         plan.forEach(each -> commits.put(each.wanted().partition(), each.commit()));
-        SortedMap<TopicPartition, ErrorCode> results =
-                unlessActive(what(), admin.groups().alterOffsets(group, commits, dryRun.effect()));
+        SortedMap<TopicPartition, ErrorCode> results = unlessActive(
+                what(),
+                isQueue
+                        ? admin.groups().seekQueue(group, commits, dryRun.effect())
+                        : admin.groups().alterOffsets(group, commits, dryRun.effect()));
         List<OffsetChange> done = plan.stream()
                 .filter(each -> results.get(each.wanted().partition()) == ErrorCode.NONE)
                 .toList();
@@ -113,7 +138,7 @@ abstract class OffsetsCommand extends GroupSubcommand {
                     GroupOffset old = before.get(each.partition());
                     return new OffsetChange(
                             each,
-                            old == null ? null : old.offset(),
+                            offsetOf(old),
                             Objects.requireNonNull(starts.get(each.partition())),
                             Objects.requireNonNull(ends.get(each.partition())));
                 })

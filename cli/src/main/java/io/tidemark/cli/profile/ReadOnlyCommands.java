@@ -93,7 +93,8 @@ final class ReadOnlyCommands {
         String name = command.qualifiedName().substring(command.root().name().length() + 1);
         if (name.equals("consume")) {
             // A member takes partitions from the others, and commits.
-            return command.findOption("--group").getValue() == null;
+            return command.findOption("--group").getValue() == null
+                    && command.findOption("--queue").getValue() == null;
         }
         if (name.equals("console")) {
             return !Boolean.TRUE.equals(command.findOption("--allow-changes").getValue());

@@ -12,6 +12,8 @@ import io.tidemark.cli.support.Terminals;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.QueueProgress;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.GroupConfig;
@@ -19,10 +21,13 @@ import io.tidemark.client.consumer.OffsetOutOfRangeException;
 import io.tidemark.client.consumer.StartAt;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire.LogPosition;
+import io.tidemark.client.queue.QueueConfig;
+import io.tidemark.client.queue.QueueConsumer;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.SystemClock;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -53,6 +58,7 @@ import picocli.CommandLine.Spec;
             "Consume committed records from a topic.",
             "Records are in order within each partition. Ctrl-C stops and prints the record count.",
             "With --group, members share the partitions and continue at the group's offsets; records are committed once they are written to the output.",
+            "With --queue, members share single records, in no fixed order; each is accepted once it is written to the output.",
             "On a terminal, control characters in records are escaped, except tabs and line feeds; a pipe or file gets the bytes.",
             "Here -o sets the start offset; use --output for the output format."
         },
@@ -68,6 +74,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     private static final long COMMIT_PATIENCE_MS = 10_000;
     private static final int BUFFER_BYTES = 256 << 10;
     private static final String READER_IS_GONE = "Broken pipe";
+    private static final List<String> NOT_IN_A_QUEUE =
+            List.of("--group", "--offset", "--until", "--partition", "--if-no-offset", "--isolation", "--rack");
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -150,6 +158,13 @@ public final class ConsumeCommand implements Callable<Integer> {
     private @Nullable String group;
 
     @Option(
+            names = "--queue",
+            paramLabel = "NAME",
+            description =
+                    "read as a member of this queue, without -o, -p and -g; -e then waits until the queue has finished all current records; default: no queue")
+    private @Nullable String queue;
+
+    @Option(
             names = "--if-no-offset",
             paramLabel = "start|end",
             description = "where --group begins in a partition that has no committed offset; default start")
@@ -184,6 +199,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (limit < 0) {
             throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
+        checkQueueOptions();
         GroupConfig membership = membership();
         ConsumerConfig config = ConsumerConfig.of(cluster.bootstrap())
                 .withIsolation(isolation())
@@ -191,7 +207,9 @@ public final class ConsumeCommand implements Callable<Integer> {
         Metadata.Topic found = findTopic();
         try (Consumer consumer = Tidemark.consumer(config, cluster.tls(), cluster.tokens());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
-            if (membership == null) {
+            if (queue != null) {
+                consumeInQueue(queue, exitAtEnd ? ends(consumer, found) : null, line, out);
+            } else if (membership == null) {
                 consume(consumer, new ConsumeRun(limit, begin(consumer, start, end, found), line), out);
             } else {
                 GroupRun run = new GroupRun(
@@ -228,6 +246,23 @@ public final class ConsumeCommand implements Callable<Integer> {
         } catch (CommandFailure e) {
             throw new CommandFailure(
                     ExitCode.USAGE, "--until must be " + StartOffset.USAGE + ", not \"" + until + "\"");
+        }
+    }
+
+    private void checkQueueOptions() {
+        if (queue == null) {
+            return;
+        }
+        if (queue.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "--queue must not be empty");
+        }
+        for (String option : NOT_IN_A_QUEUE) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        option + " cannot be combined with --queue: the queue decides what its members get",
+                        "tidemark group seek --queue sets its start, and tidemark config set group its settings");
+            }
         }
     }
 
@@ -271,6 +306,36 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private void consumeInGroup(Consumer consumer, GroupRun run, OutputStream out) throws IOException {
+        try {
+            consumeAsMember(consumer::close, run, out);
+        } catch (OffsetOutOfRangeException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    String.valueOf(e.getMessage()),
+                    "tidemark group seek GROUP --to +0 moves such offsets to the nearest end of the log");
+        } catch (TidemarkException e) {
+            throw cluster.explain("cannot read in group " + group, e);
+        }
+    }
+
+    private void consumeInQueue(String name, GroupRun.@Nullable Ends ends, ConsumeRun.Printer line, OutputStream out)
+            throws IOException {
+        String what = "cannot read in queue " + name;
+        QueueConfig config =
+                QueueConfig.of(cluster.bootstrap(), name, List.of(topic)).withClientId("tidemark-consume");
+        try (Admin admin = Tidemark.admin(
+                        new Admin.Settings(cluster.bootstrap(), cluster.timeout()), cluster.tls(), cluster.tokens());
+                QueueConsumer<byte[], byte[]> member =
+                        Tidemark.queue(config, key -> key, value -> value, cluster.tls(), cluster.tokens())) {
+            Supplier<List<QueueProgress>> saved =
+                    () -> cluster.answer(what, admin.groups().queueProgress(name));
+            consumeAsMember(member::close, new QueueRun(member, new SystemClock(), limit, ends, saved, line), out);
+        } catch (TidemarkException e) {
+            throw cluster.explain(what, e);
+        }
+    }
+
+    private void consumeAsMember(Closeable consumer, MemberRun run, OutputStream out) throws IOException {
         CountDownLatch finished = new CountDownLatch(1);
         // The consumer leaves the group before Ctrl-C may end the process, so that its partitions move at once.
         try (Progress shown = progress.start(mode(), "consumed", run::sample);
@@ -289,13 +354,6 @@ public final class ConsumeCommand implements Callable<Integer> {
                 }
                 throw e;
             }
-        } catch (OffsetOutOfRangeException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    String.valueOf(e.getMessage()),
-                    "tidemark group seek GROUP --to +0 moves such offsets to the nearest end of the log");
-        } catch (TidemarkException e) {
-            throw cluster.explain("cannot read in group " + group, e);
         } finally {
             finished.countDown();
         }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * One run of {@code consume --group}. An offset is committed only after the records before it have been flushed to the output, so a failure
  * repeats records and never skips one. One thread runs it; any may read its progress.
  */
-final class GroupRun implements RebalanceListener {
+final class GroupRun implements MemberRun, RebalanceListener {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration WAIT_CHECK_INTERVAL = Duration.ofSeconds(3);
@@ -78,12 +78,14 @@ final class GroupRun implements RebalanceListener {
         this.printer = printer;
     }
 
-    Progress.Sample sample() {
+    @Override
+    public Progress.Sample sample() {
         return limit > 0 ? Progress.Sample.of(printed.get(), limit) : Progress.Sample.open(printed.get());
     }
 
     /** Prints records until it is done or stopped, and commits them however it ends. */
-    void run(OutputStream out, BooleanSupplier stopping, java.util.function.Consumer<String> warn) throws IOException {
+    @Override
+    public void run(OutputStream out, BooleanSupplier stopping, java.util.function.Consumer<String> warn) throws IOException {
         warnings = warn;
         long committedNs = clock.monotonicNs();
         checkedNs = committedNs;

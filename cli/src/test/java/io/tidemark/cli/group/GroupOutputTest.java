@@ -51,7 +51,7 @@ final class GroupOutputTest {
     @EnumSource(names = {"table", "json", "jsonl", "yaml"})
     void shouldEscapeControlCharacters(Output.Format format) {
         String text = printed(format, out -> {
-            GroupDescribe.print(out, group(ODD), List.of(new GroupOffset(FIRST, "", 1, ODD, 0)));
+            GroupDescribe.print(out, group(ODD), List.of(new GroupOffset(FIRST, "", 1, ODD, 0)), List.of());
             LagReport.print(out, List.of(LagReport.of(group(ODD), List.of())));
         });
 
@@ -64,9 +64,9 @@ final class GroupOutputTest {
         var guest = new GroupDescription.Member("old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
         var mixed = new GroupDescription(plain.summary(), 1, "", List.of(guest, plain.members().get(0)));
 
-        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, mixed, List.of())))
+        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, mixed, List.of(), List.of())))
                 .containsPattern("old .* classic .*\ng .* consumer ");
-        assertThat(printed(Output.Format.json, out -> GroupDescribe.print(out, mixed, List.of())))
+        assertThat(printed(Output.Format.json, out -> GroupDescribe.print(out, mixed, List.of(), List.of())))
                 .containsOnlyOnce("\"protocol\":\"classic\"");
     }
 
@@ -75,17 +75,17 @@ final class GroupOutputTest {
         List<GroupOffset> own = List.of(new GroupOffset(FIRST, "", 1, "", 0));
         List<GroupOffset> copied = List.of(new GroupOffset(FIRST, "", 1, "", 0, "old"));
 
-        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, group("g"), own)))
+        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, group("g"), own, List.of())))
                 .doesNotContain("copies");
-        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, group("g"), copied)))
+        assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, group("g"), copied, List.of())))
                 .contains(" old\n", "Link old copies offsets");
-        assertThat(printed(Output.Format.json, out -> GroupDescribe.print(out, group("g"), copied)))
+        assertThat(printed(Output.Format.json, out -> GroupDescribe.print(out, group("g"), copied, List.of())))
                 .contains("\"copiedBy\":\"old\"");
     }
 
     @Test
     void shouldKeepIdsExactInJson() {
-        String json = printed(Output.Format.json, out -> GroupDescribe.print(out, group(ODD), List.of()));
+        String json = printed(Output.Format.json, out -> GroupDescribe.print(out, group(ODD), List.of(), List.of()));
 
         assertThat(JsonParser.parseString(json).getAsJsonObject().get("group").getAsString())
                 .isEqualTo(ODD);

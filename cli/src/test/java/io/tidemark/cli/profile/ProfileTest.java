@@ -233,6 +233,7 @@ final class ProfileTest {
         assertThat(values("console --profile p", "-b")).containsExactly("a:1");
         assertThat(run("console --profile p --allow-changes")).startsWith("4 ").contains("profile p is read-only");
         assertThat(run("console --read-only --allow-changes")).startsWith("4 ").contains("--read-only is given");
+        assertThat(run("consume t --queue q --profile p")).startsWith("4 ").contains("profile p is read-only");
     }
 
     @ParameterizedTest

@@ -2,15 +2,21 @@ package io.tidemark.system.threebrokers;
 
 import static io.tidemark.system.threebrokers.ThreeBrokersIT.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.tidemark.client.Tidemark;
+import io.tidemark.client.admin.QueueProgress;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.GroupConfig;
 import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.net.Wire;
+import io.tidemark.client.queue.QueueConfig;
+import io.tidemark.client.queue.QueueConsumer;
+import io.tidemark.client.queue.QueueRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.MetadataRequest;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
@@ -23,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -174,6 +181,78 @@ final class GroupCommandsIT extends CommandsIT {
     }
 
     @Test
+    void shouldSeekExportImportAndDeleteAQueue() {
+        ok("group seek jobs --queue -t orders --to latest --dry-run");
+        assertThat(run("group describe jobs").err()).contains("does not exist");
+        ok("group seek jobs --queue -t orders --to latest -y");
+        assertChangesNothingUnlessConfirmed("group seek jobs --to -3", () -> ok("group describe jobs"));
+        assertThat(ok("group seek jobs --to -3 -y")).containsPattern("orders/0 +10 +7 +3");
+        assertThat(ok("group list")).containsPattern("jobs +empty +share +share");
+        assertThat(ok("group lag jobs")).containsPattern("jobs +total +- +- +6 +\\S+ +0 +0 +0");
+
+        Path file = files.resolve("jobs.json");
+        assertThat(run("group export jobs -f " + file).err()).contains("--queue");
+        ok("group import jobs-copy --queue -y -f " + file);
+        assertThat(starts("jobs-copy")).containsExactly(7L, 1L);
+        ok("group import no-queue -y -f " + file);
+        assertThat(run("group import no-queue --queue -y -f " + file).err()).contains("is not a queue");
+        CommittedOffset ofAnotherTopic = new CommittedOffset("1".repeat(32), 0, -1, "", 0);
+        var stale = new TreeMap<>(Map.of(new TopicPartition("orders", 0), ofAnotherTopic));
+        assertThatThrownBy(admin.groups().seekQueue("jobs", stale, Wire.Effect.APPLIED)::join)
+                .hasMessageContaining("INVALID_REQUEST: a topic has another id");
+
+        assertChangesNothingUnlessConfirmed("group delete jobs -t orders", () -> ok("group describe jobs"));
+        ok("group delete jobs -t orders -y");
+        assertThat(starts("jobs")).isEmpty();
+        ok("group delete jobs-copy -y");
+        assertThat(ok("group list -o name")).doesNotContain("jobs-copy");
+    }
+
+    @Test
+    void shouldCountTheRecordsOfARunningQueueAndRefuseToChangeIt() throws Exception {
+        brokers.createTopic("tasks", 1, Map.of());
+        write("tasks", 0, 10);
+        QueueConfig config = QueueConfig.of(List.of(brokers.listenerOf(1)), "workers", List.of("tasks"));
+        try (QueueConsumer<byte[], byte[]> worker =
+                Tidemark.queue(config, key -> key, value -> value, Optional.empty(), Optional.empty())) {
+            List<QueueRecord<byte[], byte[]>> held = new ArrayList<>();
+            patiently().pollInSameThread().until(() -> {
+                held.addAll(worker.poll(ThreeBrokersIT.PATIENCE, 8 - held.size()));
+                return held.size() == 8;
+            });
+            worker.reject(held.get(0));
+            held.subList(1, 3).forEach(record -> worker.release(record, Duration.ofMinutes(10)));
+            held.subList(6, 8).forEach(worker::accept);
+            worker.commit();
+
+            assertThat(ok("group describe workers"))
+                    .contains("tidemark-java")
+                    .containsPattern("tasks/0 +1 +8 +3 +2 +1 +0");
+            assertThat(ok("group lag workers")).containsPattern("tasks/0 +1 +10 +7 +3\\d{4}\\.\\d +3 +2 +1 +-");
+            assertThat(ok("group lag workers -o json"))
+                    .contains("\"held\":3,\"delayed\":2,\"pendingDeadLetters\":0,\"givenUp\":1");
+            for (String change : List.of("seek workers --to latest", "delete workers", "delete workers -t tasks")) {
+                assertThat(run("group " + change + " -y").err()).contains("active members");
+            }
+        }
+    }
+
+    @Test
+    void shouldPrintEachRecordOfAQueueOnce() throws Exception {
+        String command = "orders --queue printers -f %p/%o\\n ";
+        for (String option : List.of("-g g", "-o start", "-p 0", "--isolation read-committed")) {
+            assertThat(run("consume " + command + option).err()).contains("cannot be combined with --queue");
+        }
+
+        List<String> lines = new ArrayList<>(finish(consume(command + "-n 3").start()));
+        assertThat(lines).hasSize(3);
+        lines.addAll(finish(consume(command + "-e").start()));
+
+        assertThat(lines).hasSize(14).doesNotHaveDuplicates();
+        assertThat(starts("printers")).containsExactly(10L, 4L);
+    }
+
+    @Test
     void shouldDescribeAClassicMember() {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
@@ -286,6 +365,12 @@ final class GroupCommandsIT extends CommandsIT {
         assertThat(result.code()).isOne();
         assertThat(result.out()).isEmpty();
         assertThat(result.err()).contains("incomplete", "no stable leader for 1 of the 3 partitions");
+    }
+
+    private List<Long> starts(String queue) {
+        return admin.groups().queueProgress(queue).join().stream()
+                .map(QueueProgress::startOffset)
+                .toList();
     }
 
     private List<Long> offsets(String group) {

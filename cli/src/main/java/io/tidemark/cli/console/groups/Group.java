@@ -46,7 +46,7 @@ record Group(GroupDescription description, List<LagReport.Row> partitions) {
 
     /** With the type of a group that is not one of consumers, such as Kafka Connect's. */
     static String protocol(GroupDescription.Summary group) {
-        String type = group.protocolType();
+        String type = group.protocol() == GroupDescription.Protocol.SHARE ? "queue" : group.protocolType();
         return Output.word(group.protocol()) + (type.isEmpty() || type.equals("consumer") ? "" : " (" + type + ")");
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.cli.console.web.Section;
 import io.tidemark.cli.group.LagReport;
 import io.tidemark.cli.support.Units;
 import io.tidemark.client.admin.GroupDescription;
+import io.tidemark.client.admin.QueueCounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The model of the template {@code group}. Pure.
  *
  * @param seek null if changes are not allowed
+ * @param queue null unless the group is a queue
  */
 record GroupView(
         String title,
@@ -34,17 +36,26 @@ record GroupView(
         List<Member> members,
         Pager memberPager,
         Columns.Table<Partition> table,
-        @Nullable SeekForm seek) {
+        @Nullable SeekForm seek,
+        @Nullable Counts queue) {
     static final int MEMBERS_PER_PAGE = 20;
 
-    private static final Columns<LagReport.Row> COLUMNS = Columns.<LagReport.Row>none()
-            .text("Topic", LagReport.Row::partition)
-            .number("Partition", row -> row.partition().partition())
-            .number("Committed", row -> order(row.committed()))
-            .number("End", row -> order(row.end()))
-            .number("Lag in records", row -> order(row.records()))
-            .number("Lag in seconds", row -> order(row.ms()))
-            .text("Member", GroupView::owner);
+    private static final Columns<LagReport.Row> COLUMNS = columns("Committed").text("Member", GroupView::owner);
+    private static final Columns<LagReport.Row> QUEUE_COLUMNS = columns("Start")
+            .number("Held", row -> order(counts(row).held()))
+            .number("Delayed", row -> order(counts(row).delayed()))
+            .number("Given up", row -> order(counts(row).givenUp()));
+
+    /** @param pending the dead letters that are not yet copied; empty if there are none */
+    record Counts(String held, String delayed, String givenUp, String pending) {
+        static Counts of(QueueCounts counts) {
+            return new Counts(
+                    Units.count(counts.held()),
+                    Units.count(counts.delayed()),
+                    Units.count(counts.givenUp()),
+                    counts.pendingDeadLetters() == 0 ? "" : Units.count(counts.pendingDeadLetters()));
+        }
+    }
 
     /** @param target null unless a rebalance is changing its partitions */
     record Member(
@@ -70,7 +81,8 @@ record GroupView(
             Bar bar,
             String lagSeconds,
             String owner,
-            @Nullable Status note) {}
+            @Nullable Status note,
+            Counts counts) {}
 
     static GroupView of(Request request, Group group, KnownGroups known, boolean allowsChanges) {
         GroupDescription description = group.description();
@@ -83,6 +95,8 @@ record GroupView(
                 .mapToDouble(row -> order(row.records()))
                 .max()
                 .orElse(0);
+        Columns<LagReport.Row> columns = description.isQueue() ? QUEUE_COLUMNS : COLUMNS;
+        QueueCounts total = group.partitions().stream().map(GroupView::counts).reduce(QueueCounts.ZERO, QueueCounts::plus);
         return new GroupView(
                 Group.title(group.id()),
                 Group.status(description.summary()),
@@ -96,8 +110,9 @@ record GroupView(
                         .map(member -> member(group, member))
                         .toList(),
                 memberPager,
-                COLUMNS.table(request, group.partitions(), row -> partition(row, largest)),
-                allowsChanges ? SeekForm.of(request, group) : null);
+                columns.table(request, group.partitions(), row -> partition(row, largest)),
+                allowsChanges ? SeekForm.of(request, group) : null,
+                description.isQueue() ? Counts.of(total) : null);
     }
 
     String memberCount() {
@@ -106,6 +121,20 @@ record GroupView(
 
     String partitionCount() {
         return Units.count(table.pager().total());
+    }
+
+    private static Columns<LagReport.Row> columns(String offset) {
+        return Columns.<LagReport.Row>none()
+                .text("Topic", LagReport.Row::partition)
+                .number("Partition", row -> row.partition().partition())
+                .number(offset, row -> order(row.committed()))
+                .number("End", row -> order(row.end()))
+                .number("Lag in records", row -> order(row.records()))
+                .number("Lag in seconds", row -> order(row.ms()));
+    }
+
+    private static QueueCounts counts(LagReport.Row row) {
+        return Objects.requireNonNullElse(row.queue(), QueueCounts.ZERO);
     }
 
     private static Member member(Group group, GroupDescription.Member member) {
@@ -140,7 +169,8 @@ record GroupView(
                 Bar.of(order(row.records()), largest),
                 Lag.seconds(row.ms()),
                 owner(row),
-                note(row));
+                note(row),
+                Counts.of(counts(row)));
     }
 
     /** Also tells why a lag is not the difference of the two offsets. */
@@ -154,6 +184,8 @@ record GroupView(
                 case LEADER_NOT_AVAILABLE -> Status.bad("no leader");
                 default -> Status.bad(row.note());
             };
+        } else if (row.queue() != null) {
+            return committed > end ? Status.warning("starts beyond the end") : null;
         } else if (committed > end) {
             return Status.warning("committed beyond the end");
         }

@@ -115,9 +115,8 @@ final class GroupWatch {
     }
 
     private CompletableFuture<Optional<Group>> measure(Optional<GroupDescription> found) {
-        return found.map(group -> admin.lag(group.summary().group())
-                        .thenApply(partitions -> Optional.of(
-                                new Group(group, LagReport.of(group, partitions).rows()))))
+        return found.map(group -> LagReport.measure(admin, group)
+                        .thenApply(report -> Optional.of(new Group(group, report.rows()))))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 }

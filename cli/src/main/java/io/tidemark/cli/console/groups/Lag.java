@@ -29,7 +29,8 @@ record Lag(Amount records, Amount seconds, boolean hasFailures, String note) {
         long records = report.totalRecords();
         if (report.unknown() == rows.size() || (hasFailures && records == 0)) {
             String why = "no figures for " + Figures.count(report.failures(), "partition");
-            return without(UNKNOWN, hasFailures, hasFailures ? why : "nothing is committed yet");
+            String early = report.queueCounts().isPresent() ? "no member has fetched yet" : "nothing is committed yet";
+            return without(UNKNOWN, hasFailures, hasFailures ? why : early);
         }
         Long ms = report.maxMs();
         return new Lag(

@@ -10,10 +10,15 @@ import static io.tidemark.cli.console.groups.TestGroups.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.console.web.Templates;
+import io.tidemark.cli.group.LagReport;
+import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.client.admin.PartitionLag;
+import io.tidemark.client.admin.QueueCounts;
+import io.tidemark.client.admin.QueueLag;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +40,38 @@ final class GroupViewTest {
                         "orders 2 no leader 100 – unknown unknown instance-b",
                         "Stop its consumers first");
         assertThat(page.replace("&#x3D;", "=")).contains("./records?topic=orders&amp;partition=0&amp;offset=100");
+    }
+
+    @Test
+    void shouldShowTheCountsOfAQueueInPlaceOfOwners() {
+        GroupDescription queue = new GroupDescription(
+                new GroupDescription.Summary("q", GroupDescription.Protocol.SHARE, "share", GroupDescription.State.STABLE),
+                1,
+                "",
+                List.of(member("a", 0, 1, 2)));
+        List<QueueLag> lags = List.of(
+                new QueueLag(
+                        new PartitionLag(new TopicPartition("orders", 0), ErrorCode.NONE, 5, 0, 50, 10, 1_500),
+                        new QueueCounts(4, 3, 2, 9)),
+                new QueueLag(offline(2), new QueueCounts(1, 0, 0, 1)));
+
+        assertThat(text(page(new Group(queue, LagReport.ofQueue(queue, lags).rows()), "")))
+                .contains(
+                        "share (queue)",
+                        "Held 5 Delayed 3 Given up 10 2 not yet in the dead-letter topic",
+                        "orders 0 5 50 10 1.5 s 4 3 9 ",
+                        "orders 1 not started – unknown unknown 0 0 0 ",
+                        "orders 2 no leader 100 – unknown unknown 1 0 1 ")
+                .doesNotContain("Committed", "Instance id", "instance-a");
+    }
+
+    @Test
+    void shouldMarkAMemberThatHasNotChangedItsProtocol() {
+        var guest = new GroupDescription.Member("old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
+
+        assertThat(text(page(group("g", List.of(guest, member("a", 0)), List.of()), "")))
+                .contains("old classic protocol")
+                .containsOnlyOnce("classic protocol");
     }
 
     @Test
