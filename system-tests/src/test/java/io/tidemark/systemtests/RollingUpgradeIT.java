@@ -136,6 +136,51 @@ final class RollingUpgradeIT {
                 producers.size() * sentByEach, fromKafka.size());
     }
 
+    /** Queues are refused while a rollback is possible, so the release finds nothing that it cannot read. */
+    @Test
+    @Tag("slow")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void shouldRollBackToTheThirdReleaseUntilTheFormatAllowsQueues() throws Exception {
+        // given
+        CommandLine released = new CommandLine(Release.THIRD.distribution(), directory);
+        CommandLine current = new CommandLine(directory);
+        Future<?> load = startUnderLoad(released, current, TICK_MS);
+
+        // when
+        switchTo(current);
+        assertThat(List.of(
+                        current.execute("consume", "t", "--queue=jobs", "-n=1", bootstrap),
+                        current.execute("group", "seek", "jobs", "--queue", "-t=t", "--to=earliest", "-y", bootstrap)))
+                .allSatisfy(refused -> assertThat(refused.err()).contains("cluster upgrade-format"));
+        current.run("config", "set", "group", "jobs", "share.delivery.count.limit=3", bootstrap);
+        current.run("consume", "t", "--group=readers", "-n=1", bootstrap);
+        switchTo(released);
+        assertThat(released.run("group", "list", "-o", "name", bootstrap).lines())
+                .containsExactly("readers");
+        switchTo(current);
+
+        // then
+        assertThat(load).isNotDone();
+        assertNativeClientsLostNothing();
+        assertRaisedFormatLocksOut(Release.THIRD, 3, current);
+        current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
+        assertThat(current.run("consume", "t", "--queue=jobs", "-e", bootstrap).lines())
+                .hasSize(producers.size() * sentByEach);
+        assertThat(current.run("config", "get", "group", "jobs", "share.delivery.count.limit", bootstrap).strip())
+                .isEqualTo("3");
+        assertReleasedCommandsShowTheQueue();
+    }
+
+    /** The first release has no groups. */
+    private void assertReleasedCommandsShowTheQueue() {
+        for (Release release : List.of(Release.SECOND, Release.THIRD)) {
+            CommandLine released = new CommandLine(release.distribution(), directory);
+            assertThat(released.run("group", "list", bootstrap)).containsPattern("jobs +empty +unknown +share");
+            assertThat(released.run("group", "describe", "jobs", bootstrap)).contains("share");
+            assertThat(released.run("group", "lag", bootstrap)).containsPattern("jobs +t/0 +(\\d+) +\\1 +0 ");
+        }
+    }
+
     /** Starts a cluster of the release and the clients of both versions. The result is done once the load has failed. */
     private Future<?> startUnderLoad(CommandLine released, CommandLine current, int tickMs) throws IOException {
         cluster = directory.resolve("cluster").toString();
