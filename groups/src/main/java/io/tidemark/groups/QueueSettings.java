@@ -15,13 +15,13 @@ public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choic
 
     /**
      * The parts of a {@link SharePolicy}. Null means that the setting is absent, which changes nothing: a broker can run without the groups'
-     * settings. An empty start or topic was removed on purpose.
+     * settings. An empty start or topic, or a limit of 0, was removed on purpose.
      *
      * @param principal who last named the topic, or enabled copies of records
      */
     public record Choices(
-            @Nullable String start, @Nullable String topic, @Nullable String principal, @Nullable Boolean copiesRecord) {
-        public static final Choices ABSENT = new Choices(null, null, null, null);
+            @Nullable String start, @Nullable String topic, @Nullable String principal, @Nullable Boolean copiesRecord, @Nullable Boolean readsCommitted, @Nullable Integer deliveryLimit) {
+        public static final Choices ABSENT = new Choices(null, null, null, null, null, null);
 
         SharePolicy appliedTo(SharePolicy stored) {
             DeadLetters old = Objects.requireNonNullElse(stored.deadLetters(), new DeadLetters("", "", false));
@@ -29,7 +29,9 @@ public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choic
                     Objects.requireNonNullElse(topic, old.topic()),
                     Objects.requireNonNullElse(principal, old.principal()),
                     Objects.requireNonNullElse(copiesRecord, old.copiesRecord()));
-            return new SharePolicy(Objects.requireNonNullElse(start, stored.start()), next.topic().isEmpty() ? null : next);
+            return new SharePolicy(Objects.requireNonNullElse(start, stored.start()), next.topic().isEmpty() ? null : next,
+                    Objects.requireNonNullElse(readsCommitted, stored.readsCommitted()),
+                    Objects.requireNonNullElse(deliveryLimit, stored.deliveryLimit()));
         }
     }
 }

@@ -236,7 +236,7 @@ final class ShareGroup extends Group {
         ShareHead head = head();
         SharePolicy chosen = head.chosen();
         return chosen.start().isEmpty()
-                ? new SharePolicy(head.isNativeFirst() ? EARLIEST : LATEST, chosen.deadLetters())
+                ? new SharePolicy(head.isNativeFirst() ? EARLIEST : LATEST, chosen.deadLetters(), chosen.readsCommitted(), chosen.deliveryLimit())
                 : chosen;
     }
 

@@ -301,13 +301,15 @@ final class ShareGroupTest {
         Claimed claimed = claim();
         assertThat(claimed.policy()).isEqualTo(new SharePolicy("earliest", null));
 
-        choices = new Choices("latest", "dlq.orders", "ann", true);
-        assertThat(save(claimed, 1, BUSY)).isEqualTo(new Saved(new SharePolicy("latest", TARGET), false));
+        choices = new Choices("latest", "dlq.orders", "ann", true, true, 9);
+        assertThat(save(claimed, 1, BUSY)).isEqualTo(new Saved(new SharePolicy("latest", TARGET, true, 9), false));
         choices = Choices.ABSENT;
         failOver();
-        assertThat(claim().policy()).isEqualTo(new SharePolicy("latest", TARGET));
+        assertThat(claim().policy()).isEqualTo(new SharePolicy("latest", TARGET, true, 9));
 
-        choices = new Choices("", "", null, null);
+        choices = new Choices("", "", null, null, null, null);
+        assertThat(claim().policy()).isEqualTo(new SharePolicy("earliest", null, true, 9));
+        choices = new Choices(null, null, null, null, false, 0);
         assertThat(claim().policy()).isEqualTo(new SharePolicy("earliest", null));
     }
 

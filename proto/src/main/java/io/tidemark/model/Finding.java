@@ -83,6 +83,8 @@ public record Finding(Kind kind, String subject, String text) {
         SILENCE_TIMEOUT_UNUSED,
         /** A queue cannot copy the records that it has given up to its dead-letter topic. */
         DEAD_LETTERS_STALLED,
+        /** A queue has been at its limit of unfinished records in a partition for minutes, while more records wait. */
+        QUEUE_AT_LIMIT,
         /** A broker cannot use its Kerberos keytab, so it has only the keys that it read earlier. */
         KEYTAB_UNUSABLE
     }

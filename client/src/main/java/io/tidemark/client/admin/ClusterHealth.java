@@ -157,6 +157,8 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         SILENCE_TIMEOUT_UNUSED,
         /** A queue cannot copy the records that it has given up to its dead-letter topic. */
         DEAD_LETTERS_STALLED,
+        /** A warning: a queue has been at its limit of unfinished records in a partition for minutes, while more records wait. */
+        QUEUE_AT_LIMIT,
         /** A broker cannot use its Kerberos keytab, so it has only the keys that it read earlier. */
         KEYTAB_UNUSABLE
     }
@@ -227,6 +229,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     || problem.kind() == Kind.TIER_OLD_PURGE
                     || problem.kind() == Kind.TIER_NO_STORE
                     || problem.kind() == Kind.OFFSET_BEYOND_END
+                    || problem.kind() == Kind.QUEUE_AT_LIMIT
                     || problem.kind() == Kind.LOG_CORRUPT
                     || OF_LINKS.contains(problem.kind())
                     || OF_AUTOPILOT.contains(problem.kind())

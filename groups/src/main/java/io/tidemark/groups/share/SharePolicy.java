@@ -3,13 +3,19 @@ package io.tidemark.groups.share;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a queue whose absence would lose records. The coordinator stores them with the group, since a broker can run without the
+ * The settings of a queue whose absence would lose records, or deliver aborted ones. The coordinator stores them with the group, since a broker can run without the
  * groups' settings, as after a restore of ZooKeeper.
  *
  * @param start a value of {@code share.auto.offset.reset}
  * @param deadLetters null if records that are given up just finish
+ * @param deliveryLimit 0 leaves it to the leader's settings
  */
-public record SharePolicy(String start, @Nullable DeadLetters deadLetters) {
+public record SharePolicy(String start, @Nullable DeadLetters deadLetters, boolean readsCommitted, int deliveryLimit) {
+    /** Of a queue that has chosen no isolation level and no delivery limit. */
+    public SharePolicy(String start, @Nullable DeadLetters deadLetters) {
+        this(start, deadLetters, false, 0);
+    }
+
     /**
      * A dead-letter topic.
      *

@@ -34,7 +34,7 @@ public final class ShareMapper {
     }
 
     public static StoredSharePolicy toWire(SharePolicy policy) {
-        StoredSharePolicy.Builder wire = StoredSharePolicy.newBuilder().setStart(policy.start());
+        StoredSharePolicy.Builder wire = StoredSharePolicy.newBuilder().setStart(policy.start()).setReadsCommitted(policy.readsCommitted()).setDeliveryLimit(policy.deliveryLimit());
         Optional.ofNullable(policy.deadLetters()).ifPresent(target -> wire.setDeadLetters(toWire(target)));
         return wire.build();
     }
@@ -68,7 +68,7 @@ public final class ShareMapper {
     }
 
     public static SharePolicy fromWire(StoredSharePolicy wire) {
-        return new SharePolicy(wire.getStart(), wire.hasDeadLetters() ? fromWire(wire.getDeadLetters()) : null);
+        return new SharePolicy(wire.getStart(), wire.hasDeadLetters() ? fromWire(wire.getDeadLetters()) : null, wire.getReadsCommitted(), wire.getDeliveryLimit());
     }
 
     static PackedRuns fromWire(StoredShareRuns wire) {

@@ -13,6 +13,7 @@ public final class HealthApi {
             Map.entry(Finding.Kind.HANGING_TRANSACTION, "a transaction is hanging"),
             Map.entry(Finding.Kind.OFFSET_BEYOND_END, "a group's offset is beyond the end"),
             Map.entry(Finding.Kind.DEAD_LETTERS_STALLED, "dead letters are stalled"),
+            Map.entry(Finding.Kind.QUEUE_AT_LIMIT, "a queue is at its limit"),
             Map.entry(Finding.Kind.LOG_CORRUPT, "a log is corrupt"),
             Map.entry(Finding.Kind.TIER_STUCK, "a tier is stuck"),
             Map.entry(Finding.Kind.TIER_FENCED, "a tier is fenced"),

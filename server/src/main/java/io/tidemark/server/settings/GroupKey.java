@@ -81,7 +81,7 @@ record GroupKey(String name, String doc, ConfigEntry inherited, int byDefault, i
 
     ConfigEntry entry(Map<String, String> overrides, int inForce) {
         SortedMap<Source, String> values = new TreeMap<>(inherited.values());
-        if (overrides.containsKey(name) || inForce != byDefault) {
+        if (!overrides.getOrDefault(name, "").isEmpty() || inForce != byDefault) {
             values.put(Source.GROUP, Integer.toString(inForce));
         }
         return new ConfigEntry(name, Source.GROUP, values, doc);

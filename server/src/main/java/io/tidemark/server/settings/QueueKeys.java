@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The settings that a group has as a queue. Immutable. */
 final class QueueKeys {
@@ -103,6 +104,7 @@ final class QueueKeys {
 
     QueueSettings ofCoordinator(Map<String, String> overrides) {
         String copies = COPIES.given(overrides);
+        String isolation = ISOLATION.given(overrides);
         return new QueueSettings(
                 timing.timing(overrides),
                 maxMembers,
@@ -110,7 +112,17 @@ final class QueueKeys {
                         START.given(overrides),
                         TOPIC.given(overrides),
                         overrides.get(PRINCIPAL),
-                        copies == null ? null : Boolean.valueOf(copies)));
+                        copies == null ? null : Boolean.valueOf(copies),
+                        isolation == null ? null : Boolean.valueOf(isolation.equals(READ_COMMITTED)),
+                        chosenLimit(overrides)));
+    }
+
+    private @Nullable Integer chosenLimit(Map<String, String> overrides) {
+        String text = overrides.get(DELIVERIES);
+        if (text == null) {
+            return null;
+        }
+        return text.isEmpty() ? 0 : number(DELIVERIES).valueOf(overrides);
     }
 
     List<ConfigEntry> describe(Map<String, String> overrides) {
@@ -132,7 +144,7 @@ final class QueueKeys {
     }
 
     /**
-     * Adds what the coordinator needs to a checked change. It keeps the start and the dead-letter topic while they are absent, so their removal
+     * Adds what the coordinator needs to a checked change. It keeps the parts of a queue's policy while they are absent, so their removal
      * is stored as an empty value.
      *
      * @param isRemoved whether the change is meant to remove a key that it unsets
@@ -140,8 +152,7 @@ final class QueueKeys {
     static SettingsChange forCoordinator(SettingsChange change, String principal, Predicate<String> isRemoved) {
         SortedMap<String, String> set = new TreeMap<>(change.set());
         SortedSet<String> unset = new TreeSet<>(change.unset());
-        Stream.of(START, TOPIC, COPIES)
-                .map(TextKey::name)
+        Stream.of(START.name(), TOPIC.name(), COPIES.name(), ISOLATION.name(), DELIVERIES)
                 .filter(name -> unset.contains(name) && isRemoved.test(name))
                 .forEach(name -> set.putIfAbsent(name, ""));
         if ("".equals(set.get(TOPIC.name()))) {

@@ -4,6 +4,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.SharePartition;
 import io.tidemark.groups.share.ShareState;
+import io.tidemark.model.Finding;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ final class LedPartition implements QueueLock.Settling {
     private final QueueLock.Alarm alarm;
     private final Cancellable watch;
     private final ShareMeters.Account account;
+    private final LimitWatch limitWatch;
     private final ReadSize readSize = new ReadSize();
     private final DeadRuns deadRuns = new DeadRuns();
 
@@ -59,6 +62,7 @@ final class LedPartition implements QueueLock.Settling {
         this.progress = new SavedProgress(queue, id, log, this::onCallEnded);
         this.alarm = lock.alarmFor(this);
         this.account = queue.host().meters().open();
+        this.limitWatch = new LimitWatch(queue.group(), log.name());
         this.pausedUntilMs = lock.nowMs();
         this.watch = log.watch(this::onLogChanged);
     }
@@ -125,7 +129,7 @@ final class LedPartition implements QueueLock.Settling {
             return null;
         }
         SharePartition.Read read = records.nextRead();
-        return read != null && read.offset() < log.endOffset(queue.settings().readsCommitted()) ? read : null;
+        return read != null && read.offset() < log.endOffset(progress.readsCommitted()) ? read : null;
     }
 
     void beginRead() {
@@ -213,6 +217,14 @@ final class LedPartition implements QueueLock.Settling {
         } else {
             progress.verify();
         }
+    }
+
+    /** At each tick of the queue. */
+    Optional<Finding> sampleLimit() {
+        SharePartition records = progress.records();
+        return records == null
+                ? Optional.empty()
+                : limitWatch.sample(records, progress.settings().maxUnfinished(), log.endOffset(progress.readsCommitted()), lock.nowMs());
     }
 
     private boolean isAtRest(SharePartition records) {

@@ -4,6 +4,7 @@ import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.SharePartition;
 import io.tidemark.groups.share.ShareSettings;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Finding;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.PartError;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class LedQueue implements QueueLock.Settling {
     private ShareSettings settings;
     private long tickMs;
     private boolean isRetired;
+    private volatile List<Finding> findings = List.of();
 
     /** @param onRetired runs under the lock when nothing of the queue is left; the next request makes a new one */
     LedQueue(ShareHost host, String group, SessionConnections connections, Consumer<LedQueue> onRetired) {
@@ -78,6 +80,11 @@ final class LedQueue implements QueueLock.Settling {
 
     ShareSessions sessions() {
         return sessions;
+    }
+
+    /** As of the last tick. Needs no lock. */
+    List<Finding> findings() {
+        return findings;
     }
 
     List<LedPartition> partitions() {
@@ -139,7 +146,7 @@ final class LedQueue implements QueueLock.Settling {
 
     /** Reads once the lock is released, and gives the result to {@code onRead} under the lock. */
     void read(LedPartition partition, Caller caller, long offset, int maxBytes, Consumer<ReadBatches> onRead) {
-        boolean readsCommitted = settings.readsCommitted();
+        boolean readsCommitted = partition.progress().readsCommitted();
         int depth = (lock.depth() + 1) % MAX_NESTED_READS;
         Runnable read = () -> partition.log().read(
                 caller, offset, maxBytes, readsCommitted, result -> lock.runNested(depth, () -> onRead.accept(result)));
@@ -185,6 +192,7 @@ final class LedQueue implements QueueLock.Settling {
             refreshSettings();
             sessions.expire();
             partitions().forEach(LedPartition::onTick);
+            findings = partitions().stream().flatMap(partition -> partition.sampleLimit().stream()).toList();
             host.limits().reportIfFull();
         }
         if (partitions.isEmpty()) {

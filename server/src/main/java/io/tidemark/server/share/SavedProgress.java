@@ -34,6 +34,8 @@ final class SavedProgress {
     private @Nullable SharePartition records;
     private SharePolicy.@Nullable DeadLetters deadLetters;
     private boolean isCoordinatorLow;
+    private boolean policyReadsCommitted;
+    private int policyDeliveryLimit;
     private long claim;
     private long sequence;
     private long sentVersion;
@@ -183,6 +185,8 @@ final class SavedProgress {
         // A queue that reads its own dead letters would copy them for ever.
         deadLetters = target == null || target.topic().equals(log.name().topic()) ? null : target;
         isCoordinatorLow = isMemoryLow;
+        policyReadsCommitted = policy.readsCommitted();
+        policyDeliveryLimit = policy.deliveryLimit();
         configure();
     }
 
@@ -194,7 +198,7 @@ final class SavedProgress {
             return;
         }
         String start = state.next() == ShareState.LOG_START ? "earliest" : claimed.policy().start();
-        boolean readsCommitted = queue.settings().readsCommitted();
+        boolean readsCommitted = readsCommitted();
         long number = calls;
         isCalling = true;
         queue.lock().afterwards(() -> log.findStart(
@@ -221,18 +225,22 @@ final class SavedProgress {
         }
     }
 
-    private ShareSettings settings() {
+    /** This broker may lack the group's settings, or have a change before the coordinator. */
+    boolean readsCommitted() {
+        return policyReadsCommitted || queue.settings().readsCommitted();
+    }
+
+    /** Those in force. */
+    ShareSettings settings() {
         ShareSettings own = queue.settings();
-        if (!isCoordinatorLow && !queue.host().limits().stateBytes().isFull()) {
-            return own;
-        }
+        boolean isMemoryLow = isCoordinatorLow || queue.host().limits().stateBytes().isFull();
         return new ShareSettings(
                 own.lockMs(),
-                own.deliveryLimit(),
-                Math.min(own.maxUnfinished(), LOW_MEMORY_RECORDS),
+                policyDeliveryLimit > 0 ? policyDeliveryLimit : own.deliveryLimit(),
+                isMemoryLow ? Math.min(own.maxUnfinished(), LOW_MEMORY_RECORDS) : own.maxUnfinished(),
                 own.backoffMs(),
                 own.maxBackoffMs(),
-                own.readsCommitted(),
+                readsCommitted(),
                 own.allowsRenewal());
     }
 }

@@ -56,6 +56,7 @@ public final class ShareFeature implements BrokerFeature {
                 host, () -> context.metadata().view().format(), () -> broker.readiness().state() == BrokerState.STOPPING);
         running = new Running(leader, route, new ShareApi(leader));
         context.health().add(leader::findings);
+        context.health().add(leader::partitionsAtLimit);
         broker.groups().onUnattendedLoaded(route::startLooking);
     }
 

@@ -93,6 +93,10 @@ final class ShareLeader implements SharePort {
                                 + " of its queues, because it cannot save their progress: " + reasons.get(0)));
     }
 
+    List<Finding> partitionsAtLimit() {
+        return queues.values().stream().flatMap(queue -> queue.findings().stream()).toList();
+    }
+
     /** After the listeners have closed. */
     void close() {
         queues.values().forEach(queue -> queue.tryRun(LedQueue::close));

@@ -109,10 +109,24 @@ final class GroupOverridesTest {
             stock.adopt(Map.of("g", named));
             stock.adopt(Map.of("g", stock.toStore("g", removal, "ann").appliedTo(named)));
 
-            assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, "", null, null));
+            assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, "", null, null, null, null));
             assertThat(stock.groups()).isEmpty();
             assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
         }
+    }
+
+    @Test
+    void shouldTellARemovedIsolationLevelAndDeliveryLimitFromAbsentOnes() throws SettingRefusal {
+        Map<String, String> chosen = Map.of("share.isolation.level", "read_committed", "share.delivery.count.limit", "9");
+        stock.adopt(Map.of("g", chosen));
+        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, true, 9));
+
+        SettingsChange removal = new SettingsChange(new TreeMap<>(), new TreeSet<>(chosen.keySet()));
+        stock.adopt(Map.of("g", stock.toStore("g", removal, "ann").appliedTo(chosen)));
+
+        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, false, 0));
+        assertThat(stock.share("g")).isEqualTo(stock.share("h"));
+        assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
     }
 
     /** KAFKA-17618. */

@@ -177,6 +177,7 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         ShareState stored = ShareState.startingAt(ShareState.UNSET);
         ErrorCode readError = ErrorCode.NONE;
         boolean leads = true;
+        volatile boolean hasReadUncommitted;
         long start;
         long sequence;
 
@@ -252,6 +253,9 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
                 return;
             }
             reads.incrementAndGet();
+            if (!readsCommitted) {
+                hasReadUncommitted = true;
+            }
             ErrorCode error = offset < start ? ErrorCode.OFFSET_OUT_OF_RANGE : readError;
             ByteBuffer bytes = error == ErrorCode.NONE ? batchesFrom(offset, maxBytes) : ByteBuffer.allocate(0);
             limits.responseBytes().add(bytes.limit());

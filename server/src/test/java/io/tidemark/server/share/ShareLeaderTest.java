@@ -461,6 +461,46 @@ final class ShareLeaderTest {
     }
 
     @Test
+    void shouldApplyTheStoredIsolationLevelAndLimitWithoutTheGroupsSettings() {
+        rig.policy = new SharePolicy("earliest", null, true, 7);
+        rig.first.append(1, 1);
+        ann.fetch(1);
+
+        for (int delivery = 2; delivery <= 7; delivery++) {
+            assertThat(ann.fetch(1, release(0, 0)).text()).isEqualTo("p0 0-0x" + delivery);
+        }
+        ann.acknowledge(release(0, 0));
+
+        assertThat(rig.first.stored.givenUp()).isEqualTo(1);
+        assertThat(rig.first.hasReadUncommitted).isFalse();
+    }
+
+    @Test
+    void shouldReportAPartitionThatItsLimitHoldsBackButNotABusyOne() {
+        limit(5, 10);
+        rig.first.append(11, 10);
+        ann.fetch(10);
+        for (long first = 0; first < 100; first += 10) {
+            rig.pass(20_000);
+            assertThat(rig.leader.partitionsAtLimit()).isEmpty();
+            ann.fetch(10, accept(first, first + 9));
+        }
+        ann.acknowledge(new Acknowledgement(100, 109, Acknowledgement.Type.RELEASE, 400_000));
+        rig.pass(200_000);
+        assertThat(rig.leader.partitionsAtLimit()).as("without a backlog").isEmpty();
+
+        rig.first.append(1, 3);
+        rig.pass(LimitWatch.REPORTED_MS);
+        assertThat(rig.leader.partitionsAtLimit()).isEmpty();
+        rig.pass(LedQueue.TICK_MS);
+        assertThat(rig.leader.partitionsAtLimit().get(0).text()).contains("workers", "jobs/0", "10 delayed", "3 more wait");
+
+        limit(5, 20);
+        rig.pass(LedQueue.TICK_MS);
+        assertThat(rig.leader.partitionsAtLimit()).isEmpty();
+    }
+
+    @Test
     void shouldHaveDeadLettersCopiedWithoutAnyMember() {
         rig.policy = new SharePolicy("earliest", new SharePolicy.DeadLetters("dlq.jobs", "", true));
         rig.first.append(1, 5);

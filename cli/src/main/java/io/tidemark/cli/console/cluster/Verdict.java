@@ -160,6 +160,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
             case REPLICAS_DIFFER -> new Advice("Replicas differ", "", "");
             case OFFSET_BEYOND_END -> new Advice("Group's offset beyond the end", "", "");
             case DEAD_LETTERS_STALLED -> new Advice("Dead letters stalled", "", "");
+            case QUEUE_AT_LIMIT -> new Advice("Queue at its limit", "", "");
             case LOG_CORRUPT -> new Advice("Corrupt log", "", "");
             case AUTOPILOT_STUCK, AUTOPILOT_HELD -> new Advice("Autopilot cannot repair", "", "");
             case BROKER_GONE -> new Advice("Broker gone", "", "");
