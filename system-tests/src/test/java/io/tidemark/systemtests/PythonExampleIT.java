@@ -86,6 +86,9 @@ final class PythonExampleIT {
                 .untilAsserted(() -> assertThat(readers)
                         .allSatisfy(reader -> assertThat(reader.log()).contains("owns 3 partitions")));
 
+        GroupReader worker = new GroupReader(
+                "worker", bootstrapBeginningWith(leader), "work_queue.py", "--queue=jobs", "--max-records=200");
+
         // when
         Process script = publishAndSubscribe(bootstrapBeginningWith(leader), RECORDS);
         try {
@@ -105,6 +108,9 @@ final class PythonExampleIT {
                 .getAsJsonObject());
         assertThat(told()).as("its subscription was at the broker that died").contains("resuming at the next broker");
         assertShared(first, second);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(worker.values().stream().distinct().count()).as(worker.log()).isEqualTo(RECORDS));
+        worker.end();
         assertResumesAfterTheCommittedOffsets();
     }
 
@@ -136,17 +142,21 @@ final class PythonExampleIT {
                         IntStream.range(0, 16).boxed().toList());
     }
 
-    /** A run of read_group.py. */
+    /** A run of read_group.py or work_queue.py. */
     private final class GroupReader {
         private final Path records;
         private final Path log;
         private final Process process;
 
         GroupReader(String name, String bootstrap) throws IOException {
+            this(name, bootstrap, "read_group.py", "--group=python");
+        }
+
+        GroupReader(String name, String bootstrap, String script, String... options) throws IOException {
             records = directory.resolve(name + ".out");
             log = directory.resolve(name + ".err");
-            process = example(
-                    records, log, "read_group.py", "--bootstrap", bootstrap, "--group", "python", "--topic", TOPIC);
+            Stream<String> arguments = Stream.concat(Stream.of("--bootstrap", bootstrap, "--topic", TOPIC), Stream.of(options));
+            process = example(records, log, script, arguments.toArray(String[]::new));
             readers.add(this);
         }
 

@@ -3,7 +3,11 @@ package io.tidemark.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.client.Tidemark;
 import io.tidemark.client.producer.Producer;
+import io.tidemark.client.queue.QueueConsumer;
+import io.tidemark.client.queue.QueueRecord;
+import io.tidemark.client.typed.Serdes;
 import io.tidemark.core.checkpoint.CleanShutdownMarker;
 import io.tidemark.model.Endpoint;
 import java.net.ConnectException;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -52,6 +57,72 @@ final class ThreeBrokersIT {
                 cluster.start(id);
             }
         }
+    }
+
+    /** The short form of QueueFailoverIT. */
+    @Test
+    void shouldKeepAWorkersRecordsWhenTheirLeaderStopsOrDies(TidemarkCluster cluster) {
+        cluster.createTopic("jobs", 1);
+        try (QueueConsumer<String, String> queue = worker(cluster, "jobs")) {
+            for (IntConsumer end : List.<IntConsumer>of(cluster::stop, cluster::kill)) {
+                Clients.produce(cluster, "jobs", "job");
+                QueueRecord<String, String> job = next(queue);
+                assertThat(job.deliveryCount()).isOne();
+                int leader = cluster.leaderOf("jobs", 0);
+                end.accept(leader);
+                try {
+                    queue.accept(job);
+                    queue.commit();
+                } finally {
+                    cluster.start(leader);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldDeliverAJobAgainUntilItIsFinished(TidemarkCluster cluster) {
+        cluster.createTopic("retries", 1);
+        Clients.produce(cluster, "retries", "first");
+        try (QueueConsumer<String, String> queue = worker(cluster, "retries")) {
+            QueueRecord<String, String> job = next(queue);
+            long releasedNs = System.nanoTime();
+            queue.release(job, Duration.ofMillis(201));
+            assertThatThrownBy(() -> queue.accept(job)).hasMessage("offset 0 of retries-0 is already acknowledged");
+            assertThat(next(queue).deliveryCount()).isEqualTo(2);
+            assertThat(Duration.ofNanos(System.nanoTime() - releasedNs)).isGreaterThan(Duration.ofMillis(200));
+        }
+        try (QueueConsumer<String, String> queue = worker(cluster, "retries")) {
+            QueueRecord<String, String> job = next(queue);
+            assertThat(job.deliveryCount()).as("the close has released it").isEqualTo(3);
+            queue.reject(job);
+            queue.commit();
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> next(queue)).hasMessageContaining("interrupted");
+            assertThat(Thread.interrupted()).isTrue();
+            Clients.produce(cluster, "retries", "second");
+            assertThat(next(queue)).extracting(QueueRecord::value, QueueRecord::deliveryCount).containsExactly("second", 1);
+        }
+    }
+
+    @Test
+    void shouldRefuseAWorkerInAConsumerGroup(TidemarkCluster cluster) {
+        cluster.createTopic("taken", 1);
+        Clients.produce(cluster, "taken", "one");
+        Clients.consume(cluster, "taken", "taken", 1);
+        try (QueueConsumer<String, String> queue = worker(cluster, "taken")) {
+            assertThatThrownBy(() -> next(queue)).hasMessageStartingWith("INCONSISTENT_GROUP_PROTOCOL");
+        }
+    }
+
+    private static QueueConsumer<String, String> worker(TidemarkCluster cluster, String name) {
+        return Tidemark.builder().bootstrap(cluster.bootstrap()).group(name).queue(Serdes.string(), Serdes.string(), name);
+    }
+
+    private static QueueRecord<String, String> next(QueueConsumer<String, String> queue) {
+        List<QueueRecord<String, String>> records = queue.poll(Duration.ofSeconds(25));
+        assertThat(records).hasSize(1);
+        return records.get(0);
     }
 
     @Test

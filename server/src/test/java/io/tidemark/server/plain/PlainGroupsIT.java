@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.server.Received;
 import io.tidemark.wire.v1.DescribeGroupRequest;
 import io.tidemark.wire.v1.DescribeGroupResponse;
 import io.tidemark.wire.v1.ErrorCode;
@@ -14,9 +15,13 @@ import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.GroupSubscription;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.PublishRequest;
+import io.tidemark.wire.v1.QueueAck;
+import io.tidemark.wire.v1.QueueSubscription;
 import io.tidemark.wire.v1.StartAt;
 import io.tidemark.wire.v1.SubscribeGroupRequest;
 import io.tidemark.wire.v1.SubscribeGroupResponse;
+import io.tidemark.wire.v1.SubscribeQueueRequest;
+import io.tidemark.wire.v1.SubscribeQueueResponse;
 import io.tidemark.wire.v1.SubscribeResponse;
 import io.tidemark.wire.v1.TopicPartition;
 import java.nio.file.Path;
@@ -28,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -38,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code SubscribeGroup} on three brokers. A session outlasts the test's patience, so each handover is one by leaving. */
+/** {@code SubscribeGroup} and {@code SubscribeQueue} on three brokers. A session outlasts the test's patience, so each handover is one by leaving. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PlainGroupsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -174,6 +180,48 @@ final class PlainGroupsIT {
                 .describeGroup(DescribeGroupRequest.newBuilder().setGroup(group).build());
         assertThat(described.getError()).isEqualTo(ErrorCode.ERROR_CODE_NONE);
         return described.getMembersList();
+    }
+
+    @Test
+    void shouldWorkOnAQueue() {
+        groupOf("jobs");
+        List<String> values = publish(1, "jobs", "job");
+        Received<SubscribeQueueResponse> received = new Received<>();
+        StreamObserver<SubscribeQueueRequest> requests = work("jobs", received);
+        Supplier<List<SubscribeQueueResponse.Delivery>> deliveries =
+                () -> received.messages().stream().flatMap(each -> each.getDeliveriesList().stream()).toList();
+
+        for (int i = 0; i <= PARTITIONS; i++) {
+            int count = i + 1;
+            until(() -> deliveries.get().size() == count);
+            SubscribeQueueRequest.Builder ack = SubscribeQueueRequest.newBuilder();
+            ack.getAckBuilder()
+                    .setDeliveryId(deliveries.get().get(i).getDeliveryId())
+                    .setOutcome(i == 0 ? QueueAck.Outcome.OUTCOME_RELEASE : QueueAck.Outcome.OUTCOME_ACCEPT);
+            requests.onNext(ack.build());
+        }
+        requests.onCompleted();
+        received.awaitEnd();
+
+        assertThat(received.failure()).isNull();
+        assertThat(deliveries.get()).map(each -> each.getRecord().getValue().toStringUtf8()).hasSameElementsAs(values);
+        assertThat(deliveries.get()).map(SubscribeQueueResponse.Delivery::getDeliveryCount).containsExactlyInAnyOrder(1, 1, 1, 1, 2);
+        assertThat(received.messages().stream().flatMap(each -> each.getConfirmationsList().stream()))
+                .hasSize(PARTITIONS + 1)
+                .allMatch(each -> each.getError() == ErrorCode.ERROR_CODE_NONE);
+
+        Received<SubscribeQueueResponse> refused = new Received<>();
+        work("no-jobs", refused);
+        refused.awaitEnd();
+        assertThat(refused.failure()).hasMessageStartingWith("NOT_FOUND");
+    }
+
+    private static StreamObserver<SubscribeQueueRequest> work(String topic, Received<SubscribeQueueResponse> received) {
+        var requests = PlainServiceGrpc.newStub(brokers.channel(2)).subscribeQueue(received);
+        requests.onNext(SubscribeQueueRequest.newBuilder()
+                .setStart(QueueSubscription.newBuilder().setGroup(topic).addTopics(topic))
+                .build());
+        return requests;
     }
 
     @Test
