@@ -102,6 +102,7 @@ final class QueueFailoverIT {
         String topic = "kills-" + coordinates;
         create(topic, 1);
         List<Long> timesMs = new ArrayList<>();
+        List<Long> writesMs = new ArrayList<>();
         try (Worker worker = new Worker(topic)) {
             for (int round = 0; round < KILLS; round++) {
                 // Leaderships may move back to a broker that has just returned.
@@ -114,13 +115,17 @@ final class QueueFailoverIT {
                 cluster.kill(Integer.toString(victim));
                 CompletableFuture<Long> confirmedNs = new CompletableFuture<>();
                 worker.nextConfirmation = confirmedNs;
+                // The control: what the election alone costs on this machine.
+                produce(topic, 1);
+                producer.flush();
+                writesMs.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs));
                 timesMs.add(TimeUnit.NANOSECONDS.toMillis(confirmedNs.orTimeout(1, TimeUnit.MINUTES).join() - killedNs));
 
                 restart(Integer.toString(victim), topic);
                 awaitAll(worker);
             }
         }
-        System.out.println("from the kill of a leader" + (coordinates ? " and coordinator" : "") + " to an accept, in ms: " + timesMs);
+        System.out.println("from the kill of a leader" + (coordinates ? " and coordinator" : "") + " to an accept, in ms: " + timesMs + "; to a write: " + writesMs);
         assertThat(delivered).doesNotHaveDuplicates();
         assertThat(timesMs.stream().sorted().toList().get(KILLS / 2)).isLessThan(1_000);
     }
