@@ -450,9 +450,11 @@ final class SegmentedLog implements Log {
     /** A crash leaves the abort index of the recovery point's segment incomplete; without a snapshot its rebuild reads the whole log. */
     private void pruneSnapshots(long recoveryPoint) throws IOException {
         long base = state.lastView().segments().startFor(recoveryPoint).base();
-        // A truncation may remove every snapshot above the committed bound, and evicted batches cannot be read again.
-        long bound =
-                state.config().tiering().enabled() ? Math.min(recoveryPoint, state.committedBound()) : recoveryPoint;
+        long firstBase = state.lastView().segments().first().base();
+        // Until its first role a log may have the broker's defaults instead of its topic's settings.
+        boolean mayBeTiered = state.config().tiering().enabled() || role == Role.NONE;
+        // Damage can cut a log in any segment, each may become the first, and evicted batches cannot be read again.
+        long bound = mayBeTiered ? Math.min(recoveryPoint, firstBase) : recoveryPoint;
         snapshots.prune(bound, Math.max(base, state.producers.firstAbortOffset()));
     }
 

@@ -120,6 +120,37 @@ final class ProducersAfterLoadTest {
                 .isEqualTo(new AppendResult.Duplicate(0, 0, tiered.log().end()));
     }
 
+    /** Fails if: snapshots of committed segments are pruned, also by a process that never learns the topic's settings. */
+    @Test
+    void shouldKnowTheProducersOfEvictedBatchesAfterACutOfCommittedSegments() throws Exception {
+        // given: snapshots are pruned before and after the producer's only batch is evicted
+        LogRig tiered = new LogRig(rig.config.with(new TieringConfig(true, -1, 0, false, Duration.ofMinutes(1))));
+        SegmentedLog log = tiered.leader();
+        append(log, 0, Batches.of(new ProducerStamp(7, (short) 0, 0), "a"));
+        for (int i = 0; i < 30; i++) {
+            append(log, 0, Batches.ofSize(100));
+        }
+        log.committedBound(31);
+        log.force();
+        tiered.scheduler.advance(LogRig.RECORDING_PERIOD);
+        log.tiering().evictBelow(8);
+        log.applyRetention(0);
+        assertThat(log.startOffset()).isEqualTo(8);
+        tiered.config = rig.config;
+        tiered.restartCleanly();
+        tiered.restartCleanly();
+
+        // when
+        tiered.log().truncateTo(9);
+        tiered.crash();
+
+        // then
+        assertThat(tiered.filesWith(".snapshot")).containsExactly("00000000000000000008.snapshot");
+        tiered.log().becomeLeader(1);
+        assertThat(tiered.log().appendAsLeader(Batches.of(new ProducerStamp(7, (short) 0, 0), "a"), 1))
+                .isEqualTo(new AppendResult.Duplicate(0, 0, tiered.log().end()));
+    }
+
     @Test
     void shouldRebuildProducersFromTheLogWhenATruncationGoesBehindTheirWindow() {
         // given
