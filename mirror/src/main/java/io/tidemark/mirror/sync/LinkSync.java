@@ -11,17 +11,22 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rounds of one link on one broker, while the link stays as it is. Confined to the loop. */
 final class LinkSync {
     /** After a failure, a round comes so many times sooner. */
     private static final int RETRY_SPEED = 6;
+
+    private static final String CHANGED = "the link or the controller has changed";
 
     private final SyncEnvironment environment;
     private final Round round;
@@ -34,11 +39,19 @@ final class LinkSync {
     private boolean isRunning;
     private boolean isClosed;
 
+    /** Whether this round has left out a change. A controller can lose its office long before a push closes this. */
+    private boolean hasSkipped;
+
+    /** The mirrors whose settings the last reading has not asked for, as when a stale broker does not list them. */
+    private Predicate<String> isUnread = topic -> false;
+
     /** Callers of {@link #copyNow} that wait for a round to begin. */
-    private final List<CompletableFuture<Optional<String>>> waiting = new ArrayList<>();
+    private final List<Call> waiting = new ArrayList<>();
 
     /** Those for which a round has begun. */
-    private final List<CompletableFuture<Optional<String>>> served = new ArrayList<>();
+    private final List<Call> served = new ArrayList<>();
+
+    private record Call(Collection<String> topics, CompletableFuture<Optional<String>> outcome) {}
 
     /** @param isController whether this broker also copies, or only watches */
     LinkSync(SyncEnvironment environment, EventLoop loop, MirrorLink link, LinkScope scope, boolean isController) {
@@ -50,7 +63,7 @@ final class LinkSync {
                 link.sourceClusterId(),
                 loop,
                 environment.times().timeout());
-        this.round = new Round(environment, loop, source, link, scope, () -> !isClosed);
+        this.round = new Round(environment, loop, source, link, scope, () -> !isClosed, () -> hasSkipped = true);
     }
 
     void start() {
@@ -66,7 +79,7 @@ final class LinkSync {
     }
 
     /** As {@link MirrorSync#copyNow}. A round that runs already does not count: it may have read the source before the call. */
-    void copyNow(CompletableFuture<Optional<String>> outcome) {
+    void copyNow(Collection<String> needed, CompletableFuture<Optional<String>> outcome) {
         if (!isController) {
             outcome.complete(Optional.of("the controller has changed"));
             return;
@@ -75,13 +88,13 @@ final class LinkSync {
             timer.cancel();
             schedule(environment.times().tick(), false);
         }
-        waiting.add(outcome);
+        waiting.add(new Call(needed, outcome));
     }
 
     void close() {
         isClosed = true;
         served.addAll(waiting);
-        respond(Optional.of("the link or the controller has changed"));
+        respond(Optional.of(CHANGED));
         timer.cancel();
         round.source().close();
     }
@@ -92,6 +105,7 @@ final class LinkSync {
         if (!isSecondReading) {
             served.addAll(waiting);
             waiting.clear();
+            hasSkipped = false;
         }
         CompletableFuture<Boolean> copied = isController ? copy() : CompletableFuture.completedFuture(false);
         MirrorSettings.Times times = environment.times();
@@ -103,12 +117,7 @@ final class LinkSync {
                     if (isUnconfirmed && !isSecondReading) {
                         schedule(times.tick(), true);
                     } else {
-                        // What is still unconfirmed has changed since the first reading, or was refused in it.
-                        end(
-                                topics.isUndecided()
-                                        ? Optional.of("a setting that protects records is still changing")
-                                        : Optional.empty(),
-                                times.sync());
+                        end(whyUnfinished(), times.sync());
                     }
                 },
                 failure -> {
@@ -121,6 +130,16 @@ final class LinkSync {
                 });
     }
 
+    private Optional<String> whyUnfinished() {
+        if (hasSkipped || !environment.cluster().isController()) {
+            return Optional.of(CHANGED);
+        }
+        // What is still unconfirmed has changed since the first reading, or was refused in it.
+        return topics.isUndecided()
+                ? Optional.of("a setting that protects records is still changing")
+                : Optional.empty();
+    }
+
     /** ACLs come first, so that no new topic is open for lack of its first one. */
     private CompletableFuture<Boolean> copy() {
         // One broker that is cut off from its cluster must not confirm itself, or hide new topics for ever.
@@ -131,6 +150,9 @@ final class LinkSync {
             takenNames = survey.problems().keySet().stream()
                     .filter(survey.foreign()::contains)
                     .toList();
+            isUnread = survey.copied().stream()
+                    .filter(topic -> !survey.followed().containsKey(topic))
+                    .collect(Collectors.toSet())::contains;
             return acls.run(round, survey)
                     .thenCompose(first -> topics.run(round, survey, here).thenApply(second -> first || second));
         });
@@ -143,8 +165,15 @@ final class LinkSync {
     }
 
     private void respond(Optional<String> unfinished) {
-        served.forEach(outcome -> outcome.complete(unfinished));
+        served.forEach(call -> call.outcome().complete(unfinished.or(() -> firstUnread(call.topics()))));
         served.clear();
+    }
+
+    private Optional<String> firstUnread(Collection<String> needed) {
+        return needed.stream()
+                .filter(isUnread)
+                .findFirst()
+                .map(topic -> "the source does not list " + topic + " as it was copied, so its settings are unknown");
     }
 
     private void schedule(Duration pause, boolean isSecondReading) {

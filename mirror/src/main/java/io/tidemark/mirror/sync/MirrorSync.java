@@ -9,6 +9,7 @@ import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.EventLoops;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +66,10 @@ public final class MirrorSync implements AutoCloseable {
     /**
      * Copies a link's topics, settings and ACLs without waiting for its next round. Completes on the loop, with the reason if that has to be
      * repeated. What cannot be copied is only among the link's problems.
+     *
+     * @param topics the mirrors that the source must have described
      */
-    public CompletableFuture<Optional<String>> copyNow(String link) {
+    public CompletableFuture<Optional<String>> copyNow(String link, Collection<String> topics) {
         CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
         loop().ifPresentOrElse(
                         open -> open.execute(() -> {
@@ -74,7 +77,7 @@ public final class MirrorSync implements AutoCloseable {
                             if (sync == null) {
                                 outcome.complete(Optional.of("the link is paused, or not known to this broker"));
                             } else {
-                                sync.copyNow(outcome);
+                                sync.copyNow(topics, outcome);
                             }
                         }),
                         () -> outcome.complete(Optional.of("the broker is stopping")));

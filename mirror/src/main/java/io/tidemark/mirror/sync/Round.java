@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  * One pass over a link's source.
  *
  * @param isWanted false once the link has changed or is gone; nothing more is begun then
+ * @param onSkipped told of each change that {@link #mayChange} forbids
  */
 record Round(
         SyncEnvironment environment,
@@ -21,15 +22,20 @@ record Round(
         SourceCluster source,
         MirrorLink link,
         LinkScope scope,
-        BooleanSupplier isWanted) {
+        BooleanSupplier isWanted,
+        Runnable onSkipped) {
     private static final Logger LOG = LoggerFactory.getLogger(Round.class);
 
     /** Whether this broker may still change the cluster for the link. */
     boolean mayChange() {
         LocalCluster cluster = environment.cluster();
-        return isWanted.getAsBoolean()
+        boolean isAllowed = isWanted.getAsBoolean()
                 && cluster.isController()
                 && link.equals(cluster.links().get(link.name()));
+        if (!isAllowed) {
+            onSkipped.run();
+        }
+        return isAllowed;
     }
 
     void report(LinkProblems.Kind kind, SortedMap<String, String> problems) {

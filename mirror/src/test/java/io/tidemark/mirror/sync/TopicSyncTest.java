@@ -143,7 +143,7 @@ final class TopicSyncTest extends SyncRig {
             return source.respond(request);
         });
 
-        CompletableFuture<Optional<String>> unfinished = sync.copyNow(LINK);
+        CompletableFuture<Optional<String>> unfinished = sync.copyNow(LINK, List.of());
         loops.advance(Duration.ofSeconds(2));
 
         assertThat(unfinished.getNow(Optional.empty())).get().asString().contains("still changing");

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -53,7 +53,7 @@ public final class MirrorApi {
     private final Supplier<List<MirrorStatus>> statuses;
     private final LinkProblems problems;
     private final SourceCalls sourceCalls;
-    private final Function<String, CompletableFuture<Optional<String>>> copyNow;
+    private final BiFunction<String, List<String>, CompletableFuture<Optional<String>>> copyNow;
     private final Executor describer;
     private final Semaphore descriptions = new Semaphore(MAX_DESCRIPTIONS);
 
@@ -68,7 +68,7 @@ public final class MirrorApi {
             Supplier<List<MirrorStatus>> statuses,
             LinkProblems problems,
             SourceCalls sourceCalls,
-            Function<String, CompletableFuture<Optional<String>>> copyNow,
+            BiFunction<String, List<String>, CompletableFuture<Optional<String>>> copyNow,
             Executor describer) {
         this.brokerId = brokerId;
         this.view = view;
@@ -130,7 +130,7 @@ public final class MirrorApi {
                 link,
                 responder,
                 SyncLinkResponse.getDefaultInstance(),
-                (source, loop) -> copyNow.apply(link)
+                (source, loop) -> copyNow.apply(link, request.getTopicsList())
                         .thenApply(unfinished -> SyncLinkResponse.newBuilder()
                                 .setUnfinished(unfinished.orElse(""))
                                 .addAllUnprotected(

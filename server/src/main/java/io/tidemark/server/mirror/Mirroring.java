@@ -15,6 +15,7 @@ import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.BrokerEnvironment;
 import io.tidemark.server.broker.Transport;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -91,8 +92,8 @@ final class Mirroring {
     }
 
     /** As {@link MirrorSync#copyNow}, once the sync has started. */
-    CompletableFuture<Optional<String>> copyNow(String link) {
-        return sync.orElseThrow().copyNow(link);
+    CompletableFuture<Optional<String>> copyNow(String link, List<String> topics) {
+        return sync.orElseThrow().copyNow(link, topics);
     }
 
     void onPush() {

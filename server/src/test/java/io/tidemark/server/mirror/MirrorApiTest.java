@@ -72,7 +72,7 @@ final class MirrorApiTest {
             () -> statuses,
             problems,
             calls,
-            link -> CompletableFuture.completedFuture(Optional.of("not yet")),
+            (link, topics) -> CompletableFuture.completedFuture(Optional.of("not yet")),
             Runnable::run);
 
     private ClusterView view() {
