@@ -454,6 +454,7 @@ public final class RunChecks {
                     holdsIn(step.partition()),
                     id -> wiped.contains(id),
                     this::mayWriteUnaware);
+            recallDamage(step.partition(), each);
             isUndetected &= isAdoption;
         } else if (!states.isUnclean(step)) {
             each.recorded(step.after());
@@ -461,6 +462,14 @@ public final class RunChecks {
         if (states.isUnclean(step)) {
             ReplicaMirror winner = mirrors.of(step.partition(), step.after().leader());
             each.electedUncleanly(step.after(), batch -> winner != null && !lacks(winner, batch));
+            recallDamage(step.partition(), each);
+        }
+    }
+
+    /** An election that says anew who answers for each batch does not mend a flipped bit. */
+    private void recallDamage(TopicPartition partition, Accountable batches) {
+        for (ReplicaMirror mirror : mirrors.of(partition)) {
+            batches.destroyed(mirror.brokerId(), batch -> mirror.isBehindDamage(batch.lastOffset()));
         }
     }
 
@@ -474,6 +483,7 @@ public final class RunChecks {
                 && isUndetected
                 && !witnesses.contains(leader.brokerId())) {
             each.ledUnaware(state, holdsIn(leader.partition()));
+            recallDamage(leader.partition(), each);
         }
     }
 
