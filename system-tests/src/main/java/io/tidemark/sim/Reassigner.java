@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 /** The operator who moves replicas and leaders, going by what ZooKeeper holds. Requests may be refused or lost. */
 public final class Reassigner {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration UNDRAINED_WITHIN = Duration.ofSeconds(30);
 
     private final SimCluster cluster;
     private final NodeReader<State> reassignments = new NodeReader<>(
@@ -103,6 +104,28 @@ public final class Reassigner {
     /** Ends every drain that was asked for. */
     public void undrainAll() {
         List.copyOf(everDrained).forEach(id -> alterBroker(id, BrokerAction.UNDRAIN));
+    }
+
+    /** Asks once to end each drain that a running broker knows of. Returns whether there was any. */
+    public boolean undrainKnown() {
+        List<Integer> drained = cluster.hosts().values().stream()
+                .map(SimHost::process)
+                .filter(Objects::nonNull)
+                .flatMap(process -> process.metadata().view().policy().drained().stream())
+                .distinct()
+                .toList();
+        drained.forEach(id -> alterBroker(id, BrokerAction.UNDRAIN));
+        return !drained.isEmpty();
+    }
+
+    /** For a healed cluster. A plan can leave brokers drained, and those take over nothing. Lets time pass only then. */
+    public void endDrains() {
+        for (long left = UNDRAINED_WITHIN.dividedBy(LOOK_AGAIN); undrainKnown(); left--) {
+            if (left == 0) {
+                throw new IllegalStateException("a drain cannot be ended");
+            }
+            cluster.run(LOOK_AGAIN);
+        }
     }
 
     /** Asks for one more partition. No client writes to it. */

@@ -5,7 +5,6 @@ import io.tidemark.mirror.cutover.LocalQuery;
 import io.tidemark.mirror.cutover.Proof;
 import io.tidemark.mirror.source.SourceCluster;
 import io.tidemark.mirror.source.SourceException;
-import io.tidemark.model.BrokerAction;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.mirror.LocalEnds;
@@ -16,14 +15,12 @@ import io.tidemark.runtime.EventLoop;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
-import io.tidemark.sim.SimHost;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.plan.MirrorFault;
 import io.tidemark.wire.v1.SyncLinkRequest;
 import io.tidemark.wire.v1.SyncLinkResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -203,13 +200,7 @@ final class LinkOperator {
 
     /** A plan can leave a broker drained, and a new partition then finds too few. */
     void undrain() {
-        cluster.hosts().values().stream()
-                .map(SimHost::process)
-                .filter(Objects::nonNull)
-                .flatMap(process -> process.metadata().view().policy().drained().stream())
-                .distinct()
-                .toList()
-                .forEach(id -> new Reassigner(cluster).alterBroker(id, BrokerAction.UNDRAIN));
+        var unused = new Reassigner(cluster).undrainKnown();
     }
 
     private Optional<MirrorChange> nextChange() {

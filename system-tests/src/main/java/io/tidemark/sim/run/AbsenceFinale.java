@@ -9,6 +9,7 @@ import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.sim.MessageGate;
 import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.check.ReplicaMirror;
@@ -59,6 +60,7 @@ final class AbsenceFinale {
             return;
         }
         cluster.world().note("the finale begins: " + finale);
+        new Reassigner(cluster).endDrains();
         // The session of a process that the last fault has ended may be yet to expire.
         cluster.run(WATCHED);
         awaitRest();

@@ -2,7 +2,6 @@ package io.tidemark.sim.tier;
 
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.model.Acks;
-import io.tidemark.model.BrokerAction;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Codec;
@@ -49,7 +48,7 @@ final class FinaleSteps {
 
     /** Returns when that in-sync replica leads. A plan can leave it drained. */
     void elect(TopicPartition partition, int id) {
-        new Reassigner(cluster).alterBroker(id, BrokerAction.UNDRAIN);
+        new Reassigner(cluster).endDrains();
         await("broker " + id + " does not get to lead " + partition, () -> {
             if (recorded(partition).leader() != id) {
                 cluster.transferLeader(partition, id);

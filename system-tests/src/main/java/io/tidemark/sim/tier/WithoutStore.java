@@ -1,7 +1,6 @@
 package io.tidemark.sim.tier;
 
 import io.tidemark.coordination.cluster.ClusterEvent;
-import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
@@ -169,8 +168,7 @@ final class WithoutStore {
 
     /** An outage for all changes no leader. One for the leader alone changes it once, preferred elections or not, and uploads go on. */
     void handOver(TopicPartition partition) {
-        // A plan can leave brokers drained, and those take over nothing.
-        cluster.brokerIds().forEach(id -> new Reassigner(cluster).alterBroker(id, BrokerAction.UNDRAIN));
+        new Reassigner(cluster).endDrains();
         cluster.run(cluster.settings().unresponsiveTimeout());
         steps.write(partition);
         steps.awaitUploaded(partition);
