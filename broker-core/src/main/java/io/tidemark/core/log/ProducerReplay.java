@@ -69,11 +69,12 @@ final class ProducerReplay {
     }
 
     /**
-     * A power loss can take the end of a log whose start offset had already passed it. The markers in that gap are never fetched again,
+     * A power loss can take the end of a log whose start offset had already passed it. The batches in that gap are never fetched again,
      * and no record in front of it is read.
      */
     private void skipTo(long offset) {
         if (offset > nextOffset && offset <= view.startOffset()) {
+            producers.forgetPlainProducers();
             producers.forgetOpenTransactions();
         }
         nextOffset = Math.max(nextOffset, offset);

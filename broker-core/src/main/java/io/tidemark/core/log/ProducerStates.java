@@ -332,6 +332,20 @@ final class ProducerStates {
         }
     }
 
+    /**
+     * Evicts the producers without transactions, whose last batches may be missing: an outdated sequence would refuse their next ones.
+     * The others stay fenced, and by default their batches are fsynced before they are committed.
+     */
+    void forgetPlainProducers() {
+        List<Long> gone = byId.values().stream()
+                .filter(state -> !state.hasMarker() && !state.hasOpenTransaction())
+                .map(ProducerState::producerId)
+                .toList();
+        gone.forEach(evicted::add);
+        gone.forEach(byId::remove);
+        share.set(byId.size());
+    }
+
     /** Ends all open transactions without an outcome. */
     void forgetOpenTransactions() {
         byId.values().forEach(state -> state.txn(state.txn().openAt(-1)));

@@ -151,6 +151,33 @@ final class ProducersAfterLoadTest {
                 .isEqualTo(new AppendResult.Duplicate(0, 0, tiered.log().end()));
     }
 
+    /** Fails if: the sequence from before a lost batch is kept, so that the next batch is out of order. */
+    @Test
+    void shouldLetAProducerGoOnWhoseLastBatchWasLostBelowTheLogStart() {
+        // given
+        SegmentedLog log = rig.leader();
+        append(log, 0, Batches.of(new ProducerStamp(7, (short) 0, 0), "a"));
+        log.force();
+        append(log, 0, Batches.of(new ProducerStamp(7, (short) 0, 1), "b"));
+        log.committedBound(2);
+        log.advanceStartOffset(2);
+        log.recordStartOffset();
+
+        // when
+        rig.losePower(new SeededRandomness(1));
+
+        // then
+        SegmentedLog loaded = rig.log();
+        loaded.becomeLeader(1);
+        assertThat(loaded.appendAsLeader(Batches.of(new ProducerStamp(7, (short) 0, 0), "a"), 1))
+                .isInstanceOfSatisfying(
+                        AppendResult.Refused.class,
+                        refused -> assertThat(refused.error()).isEqualTo(ErrorCode.UNKNOWN_PRODUCER_ID));
+        ByteBuffer next = Batches.of(new ProducerStamp(7, (short) 0, 2), "c");
+        assertThat(loaded.appendAsLeader(next, 1, UnknownProducers.ANY_SEQUENCE))
+                .isInstanceOf(AppendResult.Appended.class);
+    }
+
     @Test
     void shouldRebuildProducersFromTheLogWhenATruncationGoesBehindTheirWindow() {
         // given
