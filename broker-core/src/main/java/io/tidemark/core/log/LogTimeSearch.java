@@ -61,7 +61,7 @@ final class LogTimeSearch {
                     search.timestampMs(), view.startOffset(), bound, view.publishedBytes(segment), search.isWanted());
             TimeRead read;
             try {
-                read = segment.search(request);
+                read = segment.search(request, state.gaps.offset());
             } catch (InvalidBatchException e) {
                 if (!rules.keeps(SafetyRule.SEARCH_REMEMBERS_DAMAGE)) {
                     throw e;

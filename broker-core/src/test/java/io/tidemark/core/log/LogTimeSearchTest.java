@@ -21,6 +21,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -286,6 +287,31 @@ final class LogTimeSearchTest {
         }
         FileBytes.flip(own.disk, LogRig.DIRECTORY.resolve("orders-0/00000000000000000000.log"), position, 0x10);
         return own.log();
+    }
+
+    // Fails if: a walk believes a base offset, which no CRC covers, or the timestamp of a batch that it passes over
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void shouldNeverGiveAWrongOffsetForAFlippedBitInAHeader(int indexIntervalBytes) throws IOException {
+        int batchBytes = Batches.timed(1).remaining();
+        for (int batch = 0; batch < 3; batch++) {
+            // The base offset's first and last byte, and the largest timestamp's last.
+            for (int inside : new int[] {0, 7, 42}) {
+                LogRig own = new LogRig(
+                        LogRig.CONFIG.withSegmentBytes(3 * batchBytes).withIndex(indexIntervalBytes, 1 << 10));
+                Log log = own.leader();
+                for (int offset = 0; offset < 8; offset++) {
+                    append(log, 0, Batches.timed(100 + offset));
+                }
+                Path file = own.partitionDirectory().resolve("00000000000000000000.log");
+                FileBytes.flip(own.disk, file, batch * batchBytes + inside, 0x04);
+                long timeMs = 100L + batch;
+
+                assertThatThrownBy(() -> search(log, timeMs), "byte %d of batch %d", inside, batch)
+                        .isInstanceOf(InvalidBatchException.class);
+                assertThat(log.damage()).isPresent();
+            }
+        }
     }
 
     private static void compareWithALook(long seed, int indexIntervalBytes) {

@@ -261,6 +261,11 @@ public final class Segment {
      * @throws InvalidBatchException if a batch is damaged, or if the segment was truncated meanwhile
      */
     public @Nullable TimeRead search(TimeRequest request) throws IOException {
+        return search(request, Long.MAX_VALUE);
+    }
+
+    /** The same, in a log in which a gap that ends above {@code denseFrom} is damage. */
+    public @Nullable TimeRead search(TimeRequest request, long denseFrom) throws IOException {
         if (largestTimestampMs() < request.timestampMs()) {
             return TimeRead.NOT_HERE;
         }
@@ -268,7 +273,7 @@ public final class Segment {
         if (start == null) {
             return null;
         }
-        return log.use(file -> new TimeWalk(file, request).run(start, indexes));
+        return log.use(file -> new TimeWalk(file, request, base(), denseFrom).run(start, indexes));
     }
 
     /** Writes whole batches and index entries for them. An error may leave some of the bytes. */

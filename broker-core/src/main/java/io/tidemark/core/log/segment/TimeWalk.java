@@ -20,8 +20,13 @@ final class TimeWalk {
     private final FileHandle file;
     private final TimeRequest request;
     private final RecordTimes wanted;
+    private final long base;
+    private final long denseFrom;
 
-    TimeWalk(FileHandle file, TimeRequest request) {
+    /** @param denseFrom as {@link BatchExpectation#denseFrom} */
+    TimeWalk(FileHandle file, TimeRequest request, long base, long denseFrom) {
+        this.base = base;
+        this.denseFrom = denseFrom;
         this.file = file;
         this.request = request;
         this.wanted = new RecordTimes(request.timestampMs(), request.startOffset(), request.boundOffset());
@@ -49,16 +54,25 @@ final class TimeWalk {
         BatchScan scan = new BatchScan(file, start.hint().position(), request.availableBytes(), WINDOW_BYTES);
         boolean isChecked = start.entry().isNone();
         int untilQuestion = BATCHES_BETWEEN_QUESTIONS;
+        // Inside the segment, the offset index vouches for the first batch.
+        long expected = start.hint().position() == 0 ? base : Long.MAX_VALUE;
         while (scan.next()) {
             RecordBatch header = scan.header();
-            if (header.baseOffset() >= request.boundOffset()) {
-                return TimeRead.AT_BOUND;
-            }
             isChecked = isChecked || requireRight(start, scan);
+            requireInPlace(header, expected);
+            boolean isBehindGap = header.baseOffset() > expected;
+            expected = header.nextOffset();
+            if (header.baseOffset() >= request.boundOffset()) {
+                return confirmed(TimeRead.AT_BOUND, scan, isBehindGap);
+            }
             LogRecord found = wanted.mayBeIn(header) ? firstIn(scan) : null;
             if (found != null) {
                 requireChecked(isChecked, start);
-                return TimeRead.found(found.offset(), found.timestampMs());
+                return confirmed(TimeRead.found(found.offset(), found.timestampMs()), scan, isBehindGap);
+            }
+            // A wrong timestamp would hide the batch. A small one passes through the window anyway.
+            if (header.sizeBytes() <= WINDOW_BYTES && !scan.isCrcValid()) {
+                throw new InvalidBatchException("the CRC does not match: " + header);
             }
             if (--untilQuestion == 0) {
                 untilQuestion = BATCHES_BETWEEN_QUESTIONS;
@@ -72,6 +86,21 @@ final class TimeWalk {
         }
         // The entry is damaged, or names a batch that is not published yet.
         return isChecked ? TimeRead.NOT_HERE : run(SegmentIndexes.TimeStart.FRONT);
+    }
+
+    /** No CRC covers a base offset. */
+    private void requireInPlace(RecordBatch header, long expected) {
+        if (header.baseOffset() < base || header.baseOffset() > Math.max(expected, denseFrom)) {
+            throw new InvalidBatchException("the base offset does not fit its place: " + header);
+        }
+    }
+
+    /** Where gaps are allowed, only the next batch can contradict a raised base offset. */
+    private static TimeRead confirmed(TimeRead result, BatchScan scan, boolean isBehindGap) throws IOException {
+        if (isBehindGap && !scan.next() && scan.fault() != null) {
+            throw new InvalidBatchException(scan.fault() + " at position " + scan.end());
+        }
+        return result;
     }
 
     private static void requireChecked(boolean isChecked, SegmentIndexes.TimeStart start) {
