@@ -265,6 +265,12 @@ public final class SimCluster {
         return process != null && process.isStopping();
     }
 
+    /** Whether the broker's process is about to halt because its disk has failed. */
+    public boolean hasFailedDisk(int id) {
+        SimProcess process = host(id).occupant();
+        return process != null && process.hasFailedDisk();
+    }
+
     public List<Integer> brokerIds() {
         return List.copyOf(hosts.keySet());
     }

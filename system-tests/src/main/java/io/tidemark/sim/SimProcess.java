@@ -163,7 +163,11 @@ public final class SimProcess {
 
     /** Whether it was asked to stop, or its disk has failed, and it is still there. */
     boolean isStopping() {
-        return stopping || environment.storageFailures().isTripped();
+        return stopping || hasFailedDisk();
+    }
+
+    boolean hasFailedDisk() {
+        return environment.storageFailures().isTripped();
     }
 
     /** The process is gone at once. */

@@ -1,5 +1,6 @@
 package io.tidemark.sim.autopilot;
 
+import io.tidemark.model.BrokerRegistration;
 import io.tidemark.sim.Detection;
 import io.tidemark.sim.SimCluster;
 import java.util.Objects;
@@ -13,6 +14,10 @@ final class DownTimes {
     private final long clearsMs;
     private final SortedMap<Integer, Spell> up = new TreeMap<>();
     private final SortedMap<Integer, Long> sumsMs = new TreeMap<>();
+
+    /** The registration under which each broker's disk last failed. */
+    private final SortedMap<Integer, BrokerRegistration> failed = new TreeMap<>();
+
     private long lastMs;
 
     /** @param clearsMs the settle time at most, by the world's clock */
@@ -35,9 +40,22 @@ final class DownTimes {
                 sumsMs.merge(id, passedMs, Long::sum);
             }
             // Fast detection may find a process dead before its session ends.
-            spell.is(!now.isDown(id)
+            spell.is(isRegisteredWithDisk(id, now)
                     && (cluster.isRunning(id) || cluster.settings().detection() == Detection.SESSION));
         });
+    }
+
+    /** A broker that reports a failed disk is down from then on, although its registration stays until its session ends. */
+    private boolean isRegisteredWithDisk(int id, Stored now) {
+        BrokerRegistration registration = now.brokers().get(id);
+        if (registration == null) {
+            failed.remove(id);
+            return false;
+        }
+        if (cluster.hasFailedDisk(id)) {
+            failed.put(id, registration);
+        }
+        return !registration.equals(failed.get(id));
     }
 
     long atMostMs(int brokerId) {
