@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** A partition as its leader has it. The followers are only the delay with which the high watermark rises. */
 final class KafkaLog {
     private final List<Stored> batches;
+    private final List<Stored> trimmed = new ArrayList<>();
 
     /** Kafka's leader epoch cache: where each epoch starts. */
     private final NavigableMap<Integer, Long> epochs;
@@ -51,6 +52,7 @@ final class KafkaLog {
     /** What a broker keeps that hears nothing more. */
     KafkaLog(KafkaLog other) {
         this.batches = new ArrayList<>(other.batches);
+        this.trimmed.addAll(other.trimmed);
         this.epochs = new TreeMap<>(other.epochs);
         this.leader = other.leader;
         this.startOffset = other.startOffset;
@@ -88,6 +90,11 @@ final class KafkaLog {
         return batches;
     }
 
+    /** Those whose retry it recognizes. A producer outlives its trimmed batches (KIP-360), so that no duplicate is the source's own. */
+    Stream<Stored> remembered() {
+        return Stream.concat(trimmed.stream(), batches.stream());
+    }
+
     /** @param skipped offsets before it that stand for records that are compacted away */
     Stored append(ProducedBatch batch, long skipped) {
         Stored stored = new Stored(endOffset + skipped, epoch(), batch);
@@ -121,6 +128,7 @@ final class KafkaLog {
     /** The offset may lie inside a batch. */
     void trim(long offset) {
         startOffset = Math.max(startOffset, offset);
+        batches.stream().filter(stored -> stored.nextOffset() <= startOffset).forEach(trimmed::add);
         batches.removeIf(stored -> stored.nextOffset() <= startOffset);
         int first = epochAt(startOffset);
         epochs.headMap(first).clear();

@@ -174,7 +174,7 @@ public final class KafkaModel implements Source, Writable {
     private static Optional<Stored> duplicate(KafkaLog log, ProducedBatch batch) {
         return batch.isMarker() || batch.stamp().producerId() < 0
                 ? Optional.empty()
-                : log.batches().stream()
+                : log.remembered()
                         .filter(stored -> !stored.batch().isMarker()
                                 && stored.batch().stamp().equals(batch.stamp()))
                         .findFirst();
