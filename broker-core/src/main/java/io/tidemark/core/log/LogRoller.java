@@ -57,7 +57,7 @@ final class LogRoller {
     void restartBelow(long base) throws IOException {
         swap.settle();
         LogView view = state.view();
-        // The start may not be recorded yet, and the next load would miss what goes here.
+        // The start may have risen since it was recorded, and the next load would miss what goes here.
         state.gaps.raiseTo(base);
         state.witness.forget();
         deletion.discardFromTheEnd(view.segments().all());

@@ -195,7 +195,22 @@ final class SegmentedLog implements Log {
 
     @Override
     public AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch) {
+        recordStartIfStraddled(batches);
         return append(Role.FOLLOWER, leaderEpoch, batches, () -> appender.asFollower(batches, leaderEpoch));
+    }
+
+    /** An empty log begins anew at such a batch's base. After a crash only the record says that the start lies above it. */
+    private void recordStartIfStraddled(ByteBuffer batches) {
+        LogView view = state.lastView();
+        if (view.isEmpty()
+                && batches.remaining() >= Long.BYTES
+                && batches.getLong(batches.position()) < view.startOffset()) {
+            try {
+                head.recordStartOffset();
+            } catch (KafkaStorageException e) {
+                throw state.fenceUnlocked("append to", e);
+            }
+        }
     }
 
     @Override

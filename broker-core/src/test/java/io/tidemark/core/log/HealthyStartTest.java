@@ -47,7 +47,7 @@ final class HealthyStartTest {
         assertHealthy(4, END);
     }
 
-    // Fails if: LogRoller.restartBelow does not raise the bound
+    // Fails if: the start is not recorded before LogRoller.restartBelow
     @Test
     void shouldNotMissWhatMadeWayForABatchThatBeginsBelowTheStart() {
         rig.log().advanceStartOffset(END);
@@ -55,7 +55,7 @@ final class HealthyStartTest {
 
         rig.crash();
 
-        assertHealthy(END - 1, END + 1);
+        assertHealthy(END, END + 1);
     }
 
     @ParameterizedTest

@@ -237,6 +237,8 @@ final class SegmentedLogTest {
         assertThat(log.startOffset()).isEqualTo(3);
         assertThat(log.end().offset()).isEqualTo(10);
         assertThat(Batches.outline(read(log, 3).batches())).containsExactly("0-9@0");
+        rig.crash();
+        assertThat(rig.log().startOffset()).isEqualTo(3);
         rig.restartCleanly();
         assertThat(rig.log().startOffset()).isEqualTo(3);
         assertThat(rig.log().end().offset()).isEqualTo(10);
