@@ -6,6 +6,7 @@ import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Topics.Mirror;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.internal.GroupCopy.Intent;
@@ -17,16 +18,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Offsets that links copy from their sources (M5). Such an offset has the link's name as a tag, until its group moves or the link no longer
- * copies it. A move takes effect with its mark, and {@link #settle} then removes the tags, in as many batches as that takes.
+ * copies it. A move takes effect with its mark, and {@link #settle} then removes the tags, in as many batches as that takes. A queue's
+ * copies lie under its head, and become states in place of losing their tags.
  */
 final class CopiedOffsets {
+    private static final GroupCopy.Failed UNFINISHED = new GroupCopy.Failed("its offsets need another write");
+
     private final ShardContext shard;
 
     /** The links that have a mirror or a promoted topic, as of {@link #topicsVersion}. */
@@ -72,15 +78,36 @@ final class CopiedOffsets {
             }
             return new GroupCopy.HasMembers();
         }
+        boolean isOtherType = !copy.offsets().isEmpty() && stored.exists() && stored.isQueue() != copy.isQueue();
+        return isOtherType ? copyOtherType(stored, copy) : copyOffsets(group, copy);
+    }
+
+    /** The source has a queue where a consumer group is here, or the reverse. Only a group with nothing of its own gives way. */
+    private GroupCopy.Result copyOtherType(StoredGroup stored, GroupCopy copy) {
+        if (stored.hasShares() || !stored.pending().isEmpty() || stored.copiedBy(copy.link()).size() < stored.offsets().size()) {
+            return store(stored, copy, List.of()) ? new GroupCopy.Stored(copy.offsets().size(), 0) : UNFINISHED;
+        }
+        List<RecordKey> keys = new ArrayList<>(stored.snapshot().keySet());
+        // The head goes last, since it says what the offsets are.
+        Collections.reverse(keys);
+        shard.delete(stored, keys);
+        return UNFINISHED;
+    }
+
+    private GroupCopy.Result copyOffsets(Group group, GroupCopy copy) {
+        StoredGroup stored = group.stored;
         List<GroupRecord> records = new ArrayList<>();
+        if (copy.isQueue() && !copy.offsets().isEmpty() && !stored.isQueue()) {
+            records.add(group.headRecord(ShareGroup.create(group).head()));
+        }
         int own = 0;
         int withoutMetadata = 0;
         for (Map.Entry<TopicPartition, Position> each : copy.offsets().entrySet()) {
             TopicPartition partition = each.getKey();
-            Offset offset = tagged(copy.link(), partition, each.getValue());
+            Offset offset = tagged(copy.link(), partition, known(stored, partition, each.getValue()));
             if (offset == null) {
                 return new GroupCopy.Failed("the link no longer copies " + partition);
-            } else if (hasOwn(stored, partition)) {
+            } else if (hasOwn(stored, partition, offset.topicId())) {
                 own++;
                 continue;
             }
@@ -98,7 +125,16 @@ final class CopiedOffsets {
         }
         return store(stored, copy, records)
                 ? new GroupCopy.Stored(own, withoutMetadata)
-                : new GroupCopy.Failed("its offsets need another write");
+                : UNFINISHED;
+    }
+
+    /** In place of an unknown start, one that skips nothing. */
+    private static Position known(StoredGroup group, TopicPartition partition, Position position) {
+        if (position.offset() != GroupCopy.UNKNOWN_START) {
+            return position;
+        }
+        Offset old = group.offsets().get(partition);
+        return new Position(position.topicId(), old != null && old.topicId().equals(position.topicId()) ? old.offset() : 0, -1, "");
     }
 
     /** Null unless the link copies the offsets of that very topic. */
@@ -122,7 +158,10 @@ final class CopiedOffsets {
                 : null;
     }
 
-    private boolean hasOwn(StoredGroup group, TopicPartition partition) {
+    private boolean hasOwn(StoredGroup group, TopicPartition partition, TopicId topic) {
+        if (group.isQueue()) {
+            return new QueueCopies(group, shard).hasStarted(new PartitionId(topic, partition.partition()));
+        }
         Offset offset = group.offsets().get(partition);
         return !group.pending(partition).isEmpty()
                 || (offset != null && !offset.isCopied() && shard.topics.isCurrent(partition.topic(), offset));
@@ -167,6 +206,9 @@ final class CopiedOffsets {
     }
 
     private boolean isBeyondReset(StoredGroup group) {
+        if (group.isQueue()) {
+            return !new QueueCopies(group, shard).beyondResets().isEmpty();
+        }
         return group.offsets().entrySet().stream()
                 .anyMatch(each -> !withinReset(each.getKey(), each.getValue()).equals(each.getValue()));
     }
@@ -220,7 +262,7 @@ final class CopiedOffsets {
 
     /** Removes the tags that no longer apply, and follows the resets of mirrors. Returns false if the batch filled up first. */
     private boolean settle(StoredGroup group) {
-        List<GroupRecord> records = new ArrayList<>();
+        SortedMap<TopicPartition, Offset> changed = new TreeMap<>();
         SortedSet<String> links = group.copyingLinks();
         links.removeIf(link ->
                 shard.moves.hasMoved(group.id, link) || !shard.topics.links().copies(link, group.id));
@@ -231,9 +273,15 @@ final class CopiedOffsets {
                 next = next.with("", shard.now.wallMs());
             }
             if (!next.equals(offset)) {
-                records.add(new GroupRecord(RecordKey.offset(group.id, partition), next));
+                changed.put(partition, next);
             }
         });
+        if (group.isQueue()) {
+            QueueCopies queue = new QueueCopies(group, shard);
+            return queue.write(changed) && queue.followResets();
+        }
+        List<GroupRecord> records = new ArrayList<>();
+        changed.forEach((partition, next) -> records.add(new GroupRecord(RecordKey.offset(group.id, partition), next)));
         return shard.writeWhatFits(group, records);
     }
 
@@ -263,7 +311,7 @@ final class CopiedOffsets {
                         && (subscribed.isEmpty() || subscribed.stream().anyMatch(scope.hasTopic())));
     }
 
-    /** Deletes own offsets and marks, so that the link copies them. Returns the groups whose members still read the topics. */
+    /** Deletes own offsets, queues' states and marks, so that the link copies them. Returns the groups whose members still read the topics. */
     SortedSet<String> forget(Collection<Group> groups, ForgetOffsets request) {
         Refusal.unless(
                 request.topics().stream()
@@ -276,14 +324,13 @@ final class CopiedOffsets {
         List<Runnable> deletions = new ArrayList<>();
         for (Group group : groups) {
             StoredGroup stored = group.stored;
-            List<RecordKey> keys = ownKeys(stored, request.topics());
+            List<RecordKey> keys = group instanceof ShareGroup queue ? queue.states.keysIn(request.topics()) : ownKeys(stored, request.topics());
             SortedSet<String> subscribed = group.subscribedTopics();
             if (subscribed == null ? !keys.isEmpty() : !Collections.disjoint(subscribed, request.topics())) {
                 reading.add(stored.id);
             } else if (!keys.isEmpty()) {
                 deletions.add(() -> shard.delete(stored, keys));
-            } else if (stored.offsets().keySet().stream()
-                    .anyMatch(partition -> shard.topics.mirror(partition.topic(), request.link()) != null)) {
+            } else if (topicsOf(stored).anyMatch(topic -> shard.topics.mirror(topic, request.link()) != null)) {
                 stayMoved.add(stored.id);
             }
         }
@@ -297,6 +344,12 @@ final class CopiedOffsets {
         }
         deletions.forEach(Runnable::run);
         return reading;
+    }
+
+    private static Stream<String> topicsOf(StoredGroup group) {
+        return Stream.concat(
+                group.offsets().keySet().stream().map(TopicPartition::topic),
+                group.hasShares() ? group.shares().states().values().stream().map(ShareRecords.Progress::topic) : Stream.empty());
     }
 
     private static List<RecordKey> ownKeys(StoredGroup group, SortedSet<String> topics) {

@@ -27,7 +27,7 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup, ShareGroup {
 
     /** The group of the type that is stored. */
     static Group of(StoredGroup stored, ShardContext shard) {
-        if (stored.head() instanceof GroupRecord.ShareHead || stored.hasShares()) {
+        if (stored.isQueue()) {
             return new ShareGroup(stored, shard);
         }
         return stored.head() instanceof GroupRecord.ConsumerHead

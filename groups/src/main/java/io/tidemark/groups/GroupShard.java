@@ -393,6 +393,7 @@ public final class GroupShard {
         if (!(group instanceof ShareGroup queue)) {
             return ShareGroup.respondWithout(group.stored, request);
         }
+        heldJoins.check(queue, request);
         return shard.validateOnly ? queue.respond(request) : update(queue, () -> queue.respond(request));
     }
 
@@ -408,7 +409,7 @@ public final class GroupShard {
         checkReadable(copy.group());
         Group group = findOrCreate(copy.group());
         GroupCopy.Result result = copies.copy(group, copy);
-        register(group);
+        register(group.stored.isQueue() && !(group instanceof ShareGroup) ? Group.of(group.stored, shard) : group);
         if (copy.intent() != GroupCopy.Intent.FOLLOW && result instanceof GroupCopy.Stored) {
             heldJoins.release(copy.group());
         }

@@ -68,6 +68,17 @@ final class HeldJoins {
         if (heartbeat.pattern() != null) {
             topics.addAll(heartbeat.pattern().topics());
         }
+        refuseUntilMoved(group, topics);
+    }
+
+    /** So do the members of a queue. */
+    void check(ShareGroup queue, ShareRequest request) {
+        if (request instanceof ShareRequest.ShareHeartbeat heartbeat && heartbeat.epoch() == ShareGroup.JOIN && !isUnconcerned(queue)) {
+            refuseUntilMoved(queue, heartbeat.topics());
+        }
+    }
+
+    private void refuseUntilMoved(Group group, @Nullable Collection<String> topics) {
         SortedSet<String> links = await(group, topics);
         if (!links.isEmpty()) {
             throw new Refusal(

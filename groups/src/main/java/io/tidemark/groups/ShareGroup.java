@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** The members and the policy of a queue (KIP-932). Members own no partitions, so a new assignment applies at once. */
 final class ShareGroup extends Group {
-    private static final int JOIN = 0;
+    static final int JOIN = 0;
     private static final int LEAVE = -1;
     private static final String EARLIEST = "earliest";
     private static final String LATEST = "latest";
@@ -42,7 +42,7 @@ final class ShareGroup extends Group {
         states = new ShareStates(stored, shard);
     }
 
-    /** The queue that a join or a seek makes of a group that does not exist. */
+    /** The queue that a join, a seek or a link makes of a group that does not exist. */
     static ShareGroup create(Group missing) {
         Refusal.unless(
                 missing.shard.topics.format() >= StorageFormat.QUEUES,
@@ -56,12 +56,10 @@ final class ShareGroup extends Group {
         return request instanceof Seek || (request instanceof ShareHeartbeat heartbeat && heartbeat.epoch() == JOIN);
     }
 
-    /** Refuses a name that another type of group has, even an empty one. Copied offsets have no type. */
+    /** Refuses a name that another type of group has, even an empty one, or one that a link has only copied. */
     static void checkUnused(StoredGroup group) {
         Refusal.unless(
-                group.head() == null
-                        && group.pending().isEmpty()
-                        && group.offsets().values().stream().allMatch(GroupRecord.Offset::isCopied),
+                group.head() == null && group.pending().isEmpty() && group.offsets().isEmpty(),
                 GroupError.GROUP_ID_NOT_FOUND,
                 "the group is a consumer group, not a queue (a share group)");
     }
@@ -110,7 +108,7 @@ final class ShareGroup extends Group {
         } else if (request instanceof Save save) {
             return states.save(save, this::policy);
         } else if (request instanceof ReadStates) {
-            return new ShareResponse.States(states.current(state -> state));
+            return new ShareResponse.States(states.withCopies());
         }
         Refusal.unless(isEmpty(), GroupError.NON_EMPTY_GROUP, "the group has members");
         return request instanceof Seek seek

@@ -8,11 +8,13 @@ import io.tidemark.groups.ShareRecords.Progress;
 import io.tidemark.groups.ShareRequest.Claim;
 import io.tidemark.groups.ShareRequest.Save;
 import io.tidemark.groups.Topics.Topic;
+import io.tidemark.groups.share.ShareEpochs;
 import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.groups.share.ShareState;
 import io.tidemark.groups.share.ShareState.Run;
 import io.tidemark.groups.share.ShareState.Status;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -22,6 +24,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -87,6 +91,21 @@ final class ShareStates {
         return SavedState.of(topic, fence, state, null).records(stored.id, partition, base(partition));
     }
 
+    /** The records that take from a state what a reset of its mirror removes, and fence its leader. */
+    List<GroupRecord> withinReset(PartitionId partition) {
+        Progress old = Objects.requireNonNull(stored.shares().states().get(partition));
+        long end = shard.topics.resetOf(old.topic(), partition);
+        Fence fence = new Fence(old.fence().leaderEpoch(), 0, 0);
+        Function<ShareState, List<GroupRecord>> recordsOf =
+                state -> SavedState.of(old.topic(), fence, state, null).records(stored.id, partition, base(partition));
+        List<GroupRecord> records = recordsOf.apply(
+                ShareEpochs.reconcile(saved(partition, old).unpack(), epoch -> Optional.empty(), end, SafetyRules.ALL));
+        // A state that was written as a base and differences may be too large for one batch. Its records then repeat.
+        return records.stream().mapToLong(GroupRecord::size).sum() <= shard.settings.maxBatchBytes()
+                ? records
+                : recordsOf.apply(new ShareState(Math.min(old.start(), end), List.of(), List.of(), old.givenUp()));
+    }
+
     Response claim(Claim request, Supplier<SharePolicy> policy) {
         PartitionId partition = request.partition();
         SortedMap<PartitionId, Progress> ofTopic = stored.shares().states(partition.topic());
@@ -119,7 +138,8 @@ final class ShareStates {
     /** Never refused for lack of memory: only saves let a state shrink. */
     Response save(Save request, Supplier<SharePolicy> policy) {
         Progress old = stored.shares().states().get(request.partition());
-        if (old == null) {
+        // A leader that has yet to learn of a mirror's reset must not undo it.
+        if (old == null || request.state().next() > shard.topics.resetOf(old.topic(), request.partition())) {
             return new ShareResponse.Fenced();
         }
         Fence fence = old.fence();
@@ -169,6 +189,7 @@ final class ShareStates {
 
     /** The other partitions of a new topic get their first states too, or they would count as added. */
     Response seek(SortedMap<TopicPartition, Long> offsets, GroupRecord head) {
+        CopiedOffsets.checkCommit(stored, offsets.keySet());
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
         SortedSet<String> topics = new TreeSet<>();
         List<GroupRecord> moves = new ArrayList<>();
@@ -195,15 +216,27 @@ final class ShareStates {
     Response delete(SortedSet<String> topics) {
         SortedMap<String, GroupError> errors = new TreeMap<>();
         topics.forEach(name -> errors.put(name, GroupError.UNKNOWN_TOPIC_OR_PARTITION));
+        stored.shares().states().values().forEach(state -> errors.replace(state.topic(), GroupError.NONE));
+        List<RecordKey> keys = new ArrayList<>(keysIn(topics));
+        for (TopicPartition copied : stored.offsets().keySet()) {
+            if (topics.contains(copied.topic())) {
+                errors.put(copied.topic(), GroupError.NONE);
+                keys.add(RecordKey.offset(stored.id, copied));
+            }
+        }
+        shard.delete(stored, keys);
+        return new ShareResponse.TopicResults(errors);
+    }
+
+    /** Of the states in all topics that have had these names. */
+    List<RecordKey> keysIn(Set<String> topics) {
         Set<TopicId> ids = new HashSet<>();
         stored.shares().states().forEach((partition, state) -> {
             if (topics.contains(state.topic())) {
-                errors.put(state.topic(), GroupError.NONE);
                 ids.add(partition.topic());
             }
         });
-        shard.delete(stored, keysOf(ids::contains));
-        return new ShareResponse.TopicResults(errors);
+        return keysOf(ids::contains);
     }
 
     /** Returns false if the batch filled up first. */
@@ -233,6 +266,17 @@ final class ShareStates {
         stored.shares().states().forEach((partition, state) -> {
             if (isCurrent(state.topic(), partition)) {
                 states.put(new TopicPartition(state.topic(), partition.partition()), form.apply(saved(partition, state).unpack()));
+            }
+        });
+        return states;
+    }
+
+    /** With the states that copied offsets will become, for operators and for a link that has this cluster as its source. */
+    SortedMap<TopicPartition, ShareState> withCopies() {
+        SortedMap<TopicPartition, ShareState> states = current(state -> state);
+        stored.offsets().forEach((partition, offset) -> {
+            if (shard.topics.isCurrent(partition.topic(), offset)) {
+                states.put(partition, ShareState.startingAt(offset.offset()));
             }
         });
         return states;

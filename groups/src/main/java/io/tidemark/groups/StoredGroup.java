@@ -117,6 +117,10 @@ final class StoredGroup {
         return shares;
     }
 
+    boolean isQueue() {
+        return head instanceof GroupRecord.ShareHead || hasShares();
+    }
+
     /** Whether it has a queue's members or states. */
     boolean hasShares() {
         return shares != null && !shares.isEmpty();

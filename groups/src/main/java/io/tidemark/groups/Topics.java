@@ -71,6 +71,13 @@ public record Topics(SortedMap<String, Topic> byName, Predicate<TopicId> isGone,
         return mirror != null && mirror.link().equals(link) ? mirror : null;
     }
 
+    /** Where a reset of its mirror truncates the partition; the largest long if none does. */
+    long resetOf(String name, PartitionId partition) {
+        Topic topic = byName.get(name);
+        Mirror mirror = topic != null && topic.id().equals(partition.topic()) ? topic.mirror() : null;
+        return mirror == null ? Long.MAX_VALUE : mirror.resets().getOrDefault(partition.partition(), Long.MAX_VALUE);
+    }
+
     /** Whether the offset was committed for the topic that has this name now. */
     boolean isCurrent(String name, Offset offset) {
         Topic topic = byName.get(name);

@@ -9,13 +9,23 @@ import java.util.SortedSet;
  * The offsets that a group has at a link's source, for its coordinator here. None is above what its mirror has committed.
  *
  * @param deleted the partitions of which it no longer has an offset there
+ * @param isQueue whether the offsets are the first unfinished ones of a share group; it means nothing without offsets
  */
 public record GroupCopy(
         String link,
         String group,
         SortedMap<TopicPartition, Position> offsets,
         SortedSet<TopicPartition> deleted,
-        Intent intent) {
+        Intent intent,
+        boolean isQueue) {
+    /** The offset of a partition that a queue has at the source, which does not say where it stands. An earlier copy stays; else it is 0. */
+    public static final long UNKNOWN_START = -1;
+
+    /** Of a consumer group. */
+    public GroupCopy(String link, String group, SortedMap<TopicPartition, Position> offsets, SortedSet<TopicPartition> deleted, Intent intent) {
+        this(link, group, offsets, deleted, intent, false);
+    }
+
     /** @param topicId of the topic here */
     public record Position(TopicId topicId, long offset, int leaderEpoch, String metadata) {}
 

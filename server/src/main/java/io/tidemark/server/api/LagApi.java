@@ -33,8 +33,8 @@ public final class LagApi {
     private final ClusterLags lags;
 
     /**
-     * @param partitions those with a committed offset, in order; empty after an error. A queue has only those that a link copies
-     * @param queue the partitions in which a queue has started, in order
+     * @param partitions those with a committed offset, in order; empty after an error. A queue has none
+     * @param queue the partitions in which a queue has started, here or at the source of a link, in order
      */
     public record Described(ErrorCode error, String message, Map<Position, Lag> partitions, List<QueueLag> queue) {}
 
@@ -69,7 +69,7 @@ public final class LagApi {
     public void describeQueue(Caller caller, String group, Consumer<DescribedQueue> callback)
             throws NotAuthorizedException {
         NotAuthorizedException.throwIfPresent(caller.refusal(Access.toGroup(Access.Operation.DESCRIBE, group)));
-        measureQueue(caller, group, List.of(), each -> true, described -> {
+        measureQueue(caller, group, each -> true, described -> {
             SortedMap<TopicPartition, QueueLag> partitions = new TreeMap<>();
             described.queue().forEach(each -> partitions.put(each.progress().partition(), each));
             callback.accept(new DescribedQueue(described.error(), described.message(), partitions));
@@ -82,7 +82,7 @@ public final class LagApi {
             if (response instanceof Response.Failed) {
                 callback.accept(failed(response));
             } else if (response instanceof ShareResponse.ShareDescription) {
-                measureQueue(caller, group, copied, QueueProgress::hasStarted, callback);
+                measureQueue(caller, group, QueueProgress::hasStarted, callback);
             } else {
                 measure(caller, copied, List.of(), callback);
             }
@@ -92,14 +92,13 @@ public final class LagApi {
     private void measureQueue(
             Caller caller,
             String group,
-            List<Position> copied,
             Predicate<QueueProgress> isWanted,
             Consumer<Described> callback) {
         coordinator.submit(new ShareRequest.ReadStates(coordinator.newToken(), group), response -> {
             if (response instanceof ShareResponse.States read) {
                 List<QueueProgress> visible = QueueProgress.of(
                         read.states(), topic -> caller.sees(topic) ? lags.topicId(topic) : Optional.empty());
-                measure(caller, copied, visible.stream().filter(isWanted).toList(), callback);
+                measure(caller, List.of(), visible.stream().filter(isWanted).toList(), callback);
             } else {
                 callback.accept(failed(response));
             }
