@@ -6,7 +6,6 @@ import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.mirror.sync.InTurn;
 import io.tidemark.model.mirror.MirrorCheck.Verdict;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -33,21 +32,24 @@ record GroupCheck(Inspection inspection, Consumer<String> onGroup) {
                                     .toList();
                             groups.forEach(this::judgeType);
                             groups.forEach(group -> onGroup.accept(group.groupId()));
-                            return InTurn.slices(groups, GROUPS_PER_REQUEST, slice -> describe(broker, slice));
+                            return InTurn.slices(groups, GROUPS_PER_REQUEST, slice -> inspect(broker, slice));
                         }));
     }
 
     private void judgeType(ListGroupsMessages.Group group) {
-        String type = group.groupType().isEmpty() ? group.protocolType() : group.groupType();
-        String text = switch (type.toLowerCase(Locale.ROOT)) {
-            case "share" -> "share groups do not exist here, so their applications cannot move";
-            case "streams" ->
-                "the streams protocol does not exist here; run these applications with group.protocol=classic";
-            default -> "";
-        };
-        if (!text.isEmpty()) {
+        if (hasType(group, "streams")) {
+            String text = "the streams protocol does not exist here; run these applications with group.protocol=classic";
             inspection.findings().addGroup(Verdict.WARNING, Area.GROUPS, text, group.groupId());
         }
+    }
+
+    private static boolean hasType(ListGroupsMessages.Group group, String type) {
+        return type.equalsIgnoreCase(group.groupType().isEmpty() ? group.protocolType() : group.groupType());
+    }
+
+    private CompletableFuture<Void> inspect(int broker, List<ListGroupsMessages.Group> groups) {
+        List<String> queues = groups.stream().filter(group -> hasType(group, "share")).map(ListGroupsMessages.Group::groupId).toList();
+        return new QueueCheck(inspection).run(broker, queues).thenCompose(done -> describe(broker, groups));
     }
 
     private CompletableFuture<Void> describe(int broker, List<ListGroupsMessages.Group> groups) {

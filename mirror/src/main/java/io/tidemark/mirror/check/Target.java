@@ -23,6 +23,7 @@ public record Target(
     /**
      * What the cluster can take.
      *
+     * @param hasQueues whether its storage format has them
      * @param hasStore whether every live broker has one for tiered topics
      * @param brokers that take new replicas
      * @param replicationFactor its default
@@ -30,6 +31,7 @@ public record Target(
      */
     public record Room(
             boolean hasFormat,
+            boolean hasQueues,
             boolean hasStore,
             int brokers,
             int replicationFactor,

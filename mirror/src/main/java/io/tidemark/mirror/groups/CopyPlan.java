@@ -12,6 +12,7 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.internal.GroupCopy;
 import io.tidemark.model.internal.GroupCopy.Position;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +32,7 @@ final class CopyPlan {
     private final SortedSet<String> otherTopics = new TreeSet<>();
     private final SortedSet<TopicPartition> deleted = new TreeSet<>();
     private Optional<String> obstacle;
+    private Optional<String> unknownStart = Optional.empty();
 
     /**
      * @param sourceTopics as they were after the offsets were read
@@ -85,7 +87,12 @@ final class CopyPlan {
 
     /** Why the group would skip or repeat records if it moved now. */
     Optional<String> obstacle() {
-        return obstacle;
+        return obstacle.or(this::unknownStart);
+    }
+
+    /** An obstacle that may never end by itself, so operators must learn of it before they stop the queue's members. */
+    Optional<String> unknownStart() {
+        return unknownStart;
     }
 
     /** Those that the group has offsets of, and that the link does not copy. */
@@ -138,6 +145,8 @@ final class CopyPlan {
             waitFor("the mirror " + partition + (mirror.mode() == Mode.STOPPED ? " is stopped" : " is being reset"));
         } else if (end == null) {
             waitFor("the leader of " + partition + " does not respond");
+        } else if (committed.offset() == GroupCopy.UNKNOWN_START) {
+            addUnknownStart(state, end);
         } else if (committed.offset() > end && facts.rules().keeps(SafetyRule.OFFSET_WITHIN_MIRROR)) {
             offsets.put(partition, new Position(state.topicId(), end, -1, committed.metadata()));
             if (mirror.isMirror()) {
@@ -151,6 +160,18 @@ final class CopyPlan {
             int ownEpoch = mirror.isMirror() ? state.leaderEpoch() : mirror.firstOwnEpoch();
             int epoch = committed.leaderEpoch() < ownEpoch ? committed.leaderEpoch() : -1;
             offsets.put(partition, new Position(state.topicId(), committed.offset(), epoch, committed.metadata()));
+        }
+    }
+
+    /**
+     * Kafka has none before the first acknowledgement, and also gives none, without an error, while it cannot read the queue's state. The log's
+     * end could skip a backlog, and its start could repeat years of work.
+     */
+    private void addUnknownStart(PartitionState state, long end) {
+        offsets.put(state.partition(), new Position(state.topicId(), GroupCopy.UNKNOWN_START, -1, ""));
+        if (end > 0 && unknownStart.isEmpty() && source.gap().isEmpty()) {
+            unknownStart = Optional.of("the source has no start offset of the queue in " + state.partition()
+                    + "; set one there, or mirror move-group --force takes the last copied one, or else the first record");
         }
     }
 

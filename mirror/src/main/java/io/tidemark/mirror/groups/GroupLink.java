@@ -4,6 +4,7 @@ import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.LinkScope;
 import io.tidemark.mirror.MirrorSettings;
 import io.tidemark.mirror.groups.SourceGroups.Activity;
+import io.tidemark.mirror.groups.SourceGroups.Standing;
 import io.tidemark.mirror.source.SourceCluster;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.model.PartitionState;
@@ -67,21 +68,21 @@ final class GroupLink {
     /** @param isThorough to get the offsets also while the group has members or open transactions */
     CompletableFuture<Sighting> look(String group, boolean isThorough) {
         return groups.coordinator(group)
-                .thenCompose(broker -> groups.activity(broker, group)
-                        .thenCompose(activity -> activity == Activity.ACTIVE && !isThorough
+                .thenCompose(broker -> groups.standing(broker, group)
+                        .thenCompose(standing -> standing.activity() == Activity.ACTIVE && !isThorough
                                 ? CompletableFuture.completedFuture(new Sighting(true, Optional.empty()))
-                                : groups.offsets(broker, List.of(group), !isThorough)
+                                : groups.offsets(broker, List.of(group), standing.isQueue(), !isThorough)
                                         .thenCompose(offsets ->
                                                 copied(Optional.of(group)).thenCompose(stored -> plan(offsets, stored)))
                                         .thenCompose(plans -> sighting(
-                                                broker, group, activity, Objects.requireNonNull(plans.get(group))))));
+                                                broker, group, standing.activity(), Objects.requireNonNull(plans.get(group))))));
     }
 
     private CompletableFuture<Sighting> sighting(int broker, String group, Activity activity, CopyPlan plan) {
         // It has offsets, so it exists, under a protocol that only the list shows, such as that of KIP-1071.
         CompletableFuture<Activity> known =
                 activity == Activity.UNKNOWN && !plan.source().offsets().isEmpty()
-                        ? groups.list(broker).thenApply(all -> all.getOrDefault(group, Activity.UNKNOWN))
+                        ? groups.list(broker).thenApply(all -> all.getOrDefault(group, Standing.UNKNOWN).activity())
                         : CompletableFuture.completedFuture(activity);
         return known.thenApply(found -> new Sighting(found == Activity.ACTIVE, Optional.of(plan)));
     }
@@ -174,7 +175,8 @@ final class GroupLink {
                 group,
                 plan.map(CopyPlan::offsets).orElseGet(TreeMap::new),
                 plan.map(CopyPlan::deleted).orElseGet(TreeSet::new),
-                intent);
+                intent,
+                plan.filter(each -> each.source().isQueue()).isPresent());
         return ask(done -> local().store(copy, done));
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.mirror.groups;
 
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.internal.GroupCopy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +35,10 @@ final class GroupWatch {
         Seen seen = groups.get(group);
         if (plan.source().gap().isEmpty() && (seen == null || askedNs - seen.atNs() > 0)) {
             SortedMap<TopicPartition, Long> now = numbers(plan);
+            if (seen != null) {
+                // A queue's start that the source cannot read for a while has not changed.
+                seen.offsets().forEach((partition, offset) -> now.replace(partition, GroupCopy.UNKNOWN_START, offset));
+            }
             long untilNs = seen == null ? askedNs : isChanged(seen, now) ? askedNs + reportNs : seen.reportUntilNs();
             seen = new Seen(now, askedNs, untilNs);
             groups.put(group, seen);

@@ -2,6 +2,7 @@ package io.tidemark.mirror.groups;
 
 import io.tidemark.mirror.LinkProblems;
 import io.tidemark.mirror.groups.SourceGroups.Activity;
+import io.tidemark.mirror.groups.SourceGroups.Standing;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -96,14 +97,15 @@ final class Pulls {
                                 .removeIf(group -> !link.scope().hasGroup(group)
                                         || !link.local().coordinates(group));
                         listed.addAll(all.keySet());
-                        pull(broker, all);
+                        // Queues come last: Kafka asks other brokers for their offsets, which fails more often.
+                        pull(broker, ofType(all, false), false, () -> pull(broker, ofType(all, true), true, this::endBroker));
                     },
                     this::fail);
         }
 
-        private void pull(int broker, SortedMap<String, Activity> left) {
+        private void pull(int broker, SortedMap<String, Activity> left, boolean areQueues, Runnable next) {
             if (left.isEmpty()) {
-                endBroker();
+                next.run();
                 return;
             }
             SortedMap<String, Activity> some = new TreeMap<>();
@@ -113,11 +115,11 @@ final class Pulls {
             long askedNs = link.nowNs();
             link.settle(
                     link.groups
-                            .offsets(broker, List.copyOf(some.keySet()), false)
+                            .offsets(broker, List.copyOf(some.keySet()), areQueues, false)
                             .thenCompose(offsets -> link.plan(offsets, new TreeMap<>()))
                             .thenCompose(this::store)
                             .thenCompose(plans -> watch(broker, plans, some, askedNs)),
-                    done -> pull(broker, left),
+                    done -> pull(broker, left, areQueues, next),
                     this::fail);
         }
 
@@ -152,7 +154,7 @@ final class Pulls {
                 Activity before = listedAs.getOrDefault(group, Activity.UNKNOWN);
                 all = all.thenCompose(done -> before == Activity.EMPTY
                                 ? CompletableFuture.completedFuture(before)
-                                : link.groups.activity(broker, group))
+                                : link.groups.standing(broker, group).thenApply(Standing::activity))
                         .thenAccept(now -> link.watch
                                 .check(
                                         group,
@@ -218,6 +220,16 @@ final class Pulls {
         }
     }
 
+    private static SortedMap<String, Activity> ofType(SortedMap<String, Standing> all, boolean isQueue) {
+        SortedMap<String, Activity> chosen = new TreeMap<>();
+        all.forEach((group, standing) -> {
+            if (standing.isQueue() == isQueue) {
+                chosen.put(group, standing.activity());
+            }
+        });
+        return chosen;
+    }
+
     /** What an operator should know of a copy. */
     static Optional<String> problemOf(CopyPlan plan, GroupCopy.Result result) {
         if (result instanceof GroupCopy.Failed failed) {
@@ -227,6 +239,7 @@ final class Pulls {
         }
         List<String> parts = new ArrayList<>();
         if (result instanceof GroupCopy.Stored stored) {
+            plan.unknownStart().ifPresent(parts::add);
             if (stored.own() > 0) {
                 parts.add(stored.own() + " of its offsets are not copied, because it has committed others here");
             }

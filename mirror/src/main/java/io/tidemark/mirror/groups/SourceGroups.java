@@ -3,9 +3,11 @@ package io.tidemark.mirror.groups;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
 import io.tidemark.kafka.wire.messages.DescribeGroupsMessages;
+import io.tidemark.kafka.wire.messages.DescribeShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
+import io.tidemark.kafka.wire.messages.ShareGroupDescribeMessages;
 import io.tidemark.mirror.source.SourceCluster;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceException.Kind;
@@ -34,15 +36,20 @@ record SourceGroups(SourceCluster source) {
         }
     }
 
-    /** The groups that a broker coordinates, without share groups, which have no offsets. Kafka says their state from 2.6 on. */
-    CompletableFuture<SortedMap<String, Activity>> list(int broker) {
+    /** What the source says of a group, apart from its offsets. */
+    record Standing(Activity activity, boolean isQueue) {
+        static final Standing UNKNOWN = new Standing(Activity.UNKNOWN, false);
+    }
+
+    /** The groups that a broker coordinates. Kafka says their state from 2.6 on. */
+    CompletableFuture<SortedMap<String, Standing>> list(int broker) {
         return source.call(broker, ListGroupsMessages.API, new ListGroupsMessages.Request(List.of(), List.of()))
                 .thenApply(response -> {
                     check(response.errorCode(), "list the groups of its broker " + broker);
-                    SortedMap<String, Activity> groups = new TreeMap<>();
-                    response.groups().stream()
-                            .filter(group -> !group.groupType().equalsIgnoreCase("share"))
-                            .forEach(group -> groups.put(group.groupId(), Activity.of(group.groupState())));
+                    SortedMap<String, Standing> groups = new TreeMap<>();
+                    response.groups().forEach(group -> groups.put(
+                            group.groupId(),
+                            new Standing(Activity.of(group.groupState()), group.groupType().equalsIgnoreCase("share"))));
                     return groups;
                 });
     }
@@ -72,8 +79,38 @@ record SourceGroups(SourceCluster source) {
                         }));
     }
 
+    /** Of a consumer group or a queue. */
+    CompletableFuture<Standing> standing(int broker, String group) {
+        return activity(broker, group).thenCompose(activity -> activity == Activity.UNKNOWN
+                ? describeQueue(broker, group)
+                : CompletableFuture.completedFuture(new Standing(activity, false)));
+    }
+
+    private CompletableFuture<Standing> describeQueue(int broker, String group) {
+        var request = new ShareGroupDescribeMessages.Request(List.of(group), false);
+        return source.shared(broker).thenCompose(connection -> connection.version(ShareGroupDescribeMessages.API) < 0
+                ? CompletableFuture.completedFuture(Standing.UNKNOWN)
+                : source.call(connection, ShareGroupDescribeMessages.API, request)
+                        .thenCompose(response -> standingOf(broker, group, only(response.groups()))));
+    }
+
+    private CompletableFuture<Standing> standingOf(int broker, String name, ShareGroupDescribeMessages.Group group) {
+        return switch (group.errorCode()) {
+            case GROUP_ID_NOT_FOUND -> CompletableFuture.completedFuture(Standing.UNKNOWN);
+            // With share groups switched off, Kafka says this of any name, also of a queue from before.
+            case UNSUPPORTED_VERSION -> list(broker).thenApply(all -> all.getOrDefault(name, Standing.UNKNOWN));
+            // A member has a topic that the link may not describe.
+            case TOPIC_AUTHORIZATION_FAILED -> CompletableFuture.completedFuture(new Standing(Activity.ACTIVE, true));
+            default -> {
+                check(group.errorCode(), "describe the group");
+                Activity activity = group.members().isEmpty() ? Activity.of(group.groupState()) : Activity.ACTIVE;
+                yield CompletableFuture.completedFuture(new Standing(activity, activity != Activity.UNKNOWN));
+            }
+        };
+    }
+
     /** Of a classic group, or one of KIP-848. */
-    CompletableFuture<Activity> activity(int broker, String group) {
+    private CompletableFuture<Activity> activity(int broker, String group) {
         return describe(broker, List.of(group))
                 .thenApply(found -> found.getOrDefault(group, Activity.UNKNOWN))
                 .thenCompose(classic -> classic == Activity.UNKNOWN
@@ -102,30 +139,50 @@ record SourceGroups(SourceCluster source) {
         };
     }
 
+    /** One request for offsets. */
+    private interface Fetch {
+        CompletableFuture<SortedMap<String, SourceOffsets>> of(List<String> groups);
+    }
+
     /** @param requireStable whether an offset in an open transaction makes a gap; Kafka 2.4 ignores it */
     CompletableFuture<SortedMap<String, SourceOffsets>> offsets(
-            int broker, List<String> groups, boolean requireStable) {
+            int broker, List<String> groups, boolean areQueues, boolean requireStable) {
+        Fetch fetch = some -> areQueues ? fetchStarts(broker, some) : fetch(broker, some, requireStable);
         return source.shared(broker).thenCompose(connection -> {
             if (groups.size() == 1) {
-                return fetch(broker, groups, requireStable);
+                return fetch.of(groups);
             } else if (connection.version(OffsetFetchMessages.API) < FIRST_BATCHED_FETCH) {
-                return fetchEach(broker, groups, requireStable);
+                return fetchEach(groups, fetch);
             }
             // The offsets of large groups may not fit into one response.
-            return fetch(broker, groups, requireStable)
+            return fetch.of(groups)
                     .exceptionallyCompose(thrown ->
                             thrown.getCause() instanceof SourceException failure && failure.kind() == Kind.MALFORMED
-                                    ? fetchEach(broker, groups, requireStable)
+                                    ? fetchEach(groups, fetch)
                                     : CompletableFuture.failedFuture(thrown));
         });
     }
 
-    private CompletableFuture<SortedMap<String, SourceOffsets>> fetchEach(
-            int broker, List<String> groups, boolean requireStable) {
+    private CompletableFuture<SortedMap<String, SourceOffsets>> fetchStarts(int broker, List<String> queues) {
+        var request = new DescribeShareGroupOffsetsMessages.Request(
+                queues.stream().map(queue -> new DescribeShareGroupOffsetsMessages.Group(queue, null)).toList());
+        return source.shared(broker).thenCompose(connection -> {
+            if (connection.version(DescribeShareGroupOffsetsMessages.API) < 0) {
+                // Kafka 4.0 lists the share groups of its early access. They must not fail the round of the other groups.
+                return CompletableFuture.completedFuture(
+                        byName(queues, queues, name -> name, name -> SourceOffsets.ofRefusedQueue(KafkaError.UNSUPPORTED_VERSION)));
+            }
+            return source.call(connection, DescribeShareGroupOffsetsMessages.API, request)
+                    .thenApply(response -> byName(
+                            queues, response.groups(), DescribeShareGroupOffsetsMessages.GroupResult::groupId, SourceOffsets::ofQueue));
+        });
+    }
+
+    private static CompletableFuture<SortedMap<String, SourceOffsets>> fetchEach(List<String> groups, Fetch fetch) {
         CompletableFuture<SortedMap<String, SourceOffsets>> all = CompletableFuture.completedFuture(new TreeMap<>());
         for (String group : groups) {
             all = all.thenCompose(
-                    found -> fetch(broker, List.of(group), requireStable).thenApply(one -> {
+                    found -> fetch.of(List.of(group)).thenApply(one -> {
                         found.putAll(one);
                         return found;
                     }));

@@ -9,6 +9,7 @@ import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.DescribeClientQuotasMessages;
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
+import io.tidemark.kafka.wire.messages.DescribeConfigsMessages;
 import io.tidemark.kafka.wire.messages.DescribeConfigsMessages.ConfigResult;
 import io.tidemark.kafka.wire.messages.DescribeGroupsMessages;
 import io.tidemark.kafka.wire.messages.DescribeLogDirsMessages;
@@ -52,7 +53,7 @@ final class SourceCheckTest {
     private final Map<String, Integer> magics = new HashMap<>();
     private final List<DescribeProducersMessages.Producer> producers = new ArrayList<>();
     private final FakeSource.Topic orders = source.create("orders", 2);
-    private Target.Room room = new Target.Room(true, true, 3, 2, 10, 100, 100, 100);
+    private Target.Room room = new Target.Room(true, true, true, 3, 2, 10, 100, 100, 100);
     private MirrorLink.Scope scope = MirrorLink.Scope.of(".*");
     private String clusterId = "here";
     private long partitionBytes = 1_000;
@@ -203,7 +204,7 @@ final class SourceCheckTest {
         source.create("secret", 1).settingsError = KafkaError.TOPIC_AUTHORIZATION_FAILED;
         cluster.create("taken");
         orders.rights = ~(1 << 3);
-        room = new Target.Room(false, true, 1, 2, 10, 100, 13, 100);
+        room = new Target.Room(false, false, true, 1, 2, 10, 100, 13, 100);
 
         assertThat(found(Verdict.BLOCKER))
                 .satisfiesExactly(
@@ -252,9 +253,37 @@ final class SourceCheckTest {
                         text -> assertThat(text).startsWith("logins [al\\u000aice] SCRAM"),
                         text -> assertThat(text).contains("Kerberos"),
                         text -> assertThat(text).startsWith("quotas [user=(default)]"),
-                        text -> assertThat(text).startsWith("groups [jobs] share groups"),
+                        text -> assertThat(text).startsWith("groups [jobs] a queue (a share group) continues"),
                         text -> assertThat(text).startsWith("fence").contains("--source-config"));
         assertThat(found(Verdict.BLOCKER)).isEmpty();
+    }
+
+    @Test
+    void shouldListTheSettingsOfQueuesAndAskForTheirFormat() {
+        room = new Target.Room(true, false, true, 3, 2, 10, 100, 100, 100);
+        // The fake source keeps all settings by the resource's name.
+        Map.of("share.isolation.level=read_committed", 8, "errors.deadletterqueue.topic.name=dlq.x", 8, "share.delivery.count.limit=5", 5)
+                .forEach((setting, origin) -> {
+                    String[] parts = setting.split("=", 2);
+                    orders.settings.put(parts[0], new DescribeConfigsMessages.ConfigResult(parts[0], parts[1], false, origin, false, List.of(), 0, null));
+                });
+        source.create("hidden", 1).settingsError = KafkaError.GROUP_AUTHORIZATION_FAILED;
+        respond(
+                ListGroupsMessages.Request.class,
+                new ListGroupsMessages.Response(
+                        NONE,
+                        Stream.of("orders", "hidden").map(name -> new ListGroupsMessages.Group(name, "share", "Empty", "share")).toList()));
+        respond(DescribeGroupsMessages.Request.class, new DescribeGroupsMessages.Response(List.of()));
+
+        assertThat(found(Verdict.WARNING))
+                .filteredOn(text -> text.startsWith("groups"))
+                .satisfiesExactlyInAnyOrder(
+                        text -> assertThat(text).contains("[orders, hidden]", "cluster upgrade-format"),
+                        text -> assertThat(text).contains("[orders, hidden]", "are delivered again"),
+                        text -> assertThat(text).contains("[orders] share.isolation.level=read_committed is not copied"),
+                        text -> assertThat(text).contains("[orders] errors.deadletterqueue.topic.name=dlq.x is not copied"),
+                        text -> assertThat(text).contains("dead letters wait"));
+        assertThat(found(Verdict.UNKNOWN)).anySatisfy(text -> assertThat(text).contains("groups [hidden]", "DESCRIBE_CONFIGS"));
     }
 
     @Test
@@ -369,7 +398,7 @@ final class SourceCheckTest {
                 .returns(30_000L, MirrorCheck.Estimate::diskBytes);
         assertThat(found(Verdict.BLOCKER)).isEmpty();
 
-        room = new Target.Room(true, false, 3, 2, 10, 100, 100, 100);
+        room = new Target.Room(true, true, false, 3, 2, 10, 100, 100, 100);
         assertThat(found(Verdict.BLOCKER)).singleElement().asString().contains("[orders]", "needs a store");
     }
 

@@ -63,6 +63,7 @@ final class GroupCopierTest implements LocalGroups {
     private final SortedMap<String, Position> stored = new TreeMap<>();
     private final SortedSet<String> moved = new TreeSet<>();
     private final SortedSet<String> joining = new TreeSet<>();
+    private final SortedSet<String> queues = new TreeSet<>();
     private long end = 100;
     private int failingStores;
     private boolean onlyCommits;
@@ -120,6 +121,9 @@ final class GroupCopierTest implements LocalGroups {
         }
         copy.deleted().forEach(partition -> stored.remove(copy.group()));
         copy.offsets().values().forEach(position -> stored.put(copy.group(), position));
+        if (copy.isQueue()) {
+            queues.add(copy.group());
+        }
         if (copy.intent() != Intent.FOLLOW) {
             moved.add(copy.group());
             joining.remove(copy.group());
@@ -212,6 +216,78 @@ final class GroupCopierTest implements LocalGroups {
         pass(10);
         assertThat(moved).containsExactly("g");
         assertThat(stored.get("g")).isEqualTo(at(3, 3));
+    }
+
+    private GroupSource.Group queue(String name, long start) {
+        source.group(name).type = "share";
+        return commit(name, start);
+    }
+
+    @Test
+    void shouldCopyAQueueBesideOtherGroupsAndMoveItOnceItIsEmpty() {
+        commit("g-readers", 7);
+        queue("g-deleted", 1);
+        queue("g", 50).state = "Stable";
+        joining.add("g");
+        pass(2);
+        assertThat(queues).containsExactly("g", "g-deleted");
+        assertThat(reported()).isEqualTo("g: its consumers wait to join, because it still has members at the source");
+
+        source.groups.remove("g-deleted");
+        queue("g", 60).state = "Empty";
+        pass(5);
+        assertThat(moved).containsExactly("g");
+        assertThat(stored).isEqualTo(Map.of("g", new Position(ID, 60, -1, ""), "g-readers", at(7, 3)));
+
+        for (long start : new long[] {-1, 60}) {
+            queue("g", start);
+            pass(5);
+            assertThat(reported()).isEmpty();
+        }
+        source.group("g").state = "Stable";
+        pass(5);
+        assertThat(reported()).contains("has members at the source too");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"members", "group", "partition"})
+    void shouldNeitherMoveNorDeleteAQueueOfWhichTheSourceGivesAnError(String about) {
+        queue("g", 50);
+        pass(1);
+        switch (about) {
+            case "members" -> source.queueError = KafkaError.COORDINATOR_NOT_AVAILABLE;
+            case "group" -> source.startsError = KafkaError.COORDINATOR_NOT_AVAILABLE;
+            default -> source.startError = KafkaError.COORDINATOR_NOT_AVAILABLE;
+        }
+        joining.add("g");
+        pass(12);
+
+        assertThat(moved).isEmpty();
+        assertThat(stored).containsKey("g");
+        assertThat(reported()).contains("wait to join", "COORDINATOR_NOT_AVAILABLE");
+    }
+
+    @Test
+    void shouldAdmitNewGroupsButNoQueueOfASourceThatHasSwitchedQueuesOff() {
+        queue("g", 50);
+        source.queueError = KafkaError.UNSUPPORTED_VERSION;
+        source.startsError = KafkaError.UNSUPPORTED_VERSION;
+        joining.addAll(List.of("g", "g-new"));
+        pass(5);
+        assertThat(moved).containsExactly("g-new");
+    }
+
+    @Test
+    void shouldNeedForceForAQueueWithoutAStartOffsetUnlessThePartitionIsEmpty() {
+        queue("g", -1);
+        pass(1);
+        assertThat(reported()).startsWith("g: the source has no start offset of the queue in orders-0");
+        assertNeedsForce("g", 1, reported().substring("g: ".length()));
+        assertThat(stored.get("g").offset()).isEqualTo(GroupCopy.UNKNOWN_START);
+
+        end = 0;
+        queue("g-idle", -1);
+        assertThat(order("g-idle", false, false)).isEqualTo(new MoveOutcome(MoveOutcome.Kind.MOVED, 1, ""));
     }
 
     // KAFKA-12635

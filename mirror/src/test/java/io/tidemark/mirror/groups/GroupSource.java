@@ -4,10 +4,12 @@ import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
 import io.tidemark.kafka.wire.messages.DescribeGroupsMessages;
+import io.tidemark.kafka.wire.messages.DescribeShareGroupOffsetsMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
+import io.tidemark.kafka.wire.messages.ShareGroupDescribeMessages;
 import io.tidemark.mirror.source.SourceConnection;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.Sources;
@@ -34,6 +36,9 @@ final class GroupSource implements Sources {
     boolean isDown;
     boolean isSilent;
     int requests;
+    KafkaError queueError = KafkaError.NONE;
+    KafkaError startsError = KafkaError.NONE;
+    KafkaError startError = KafkaError.NONE;
     UnaryOperator<Object> tamper = response -> response;
 
     static final class Group {
@@ -54,7 +59,7 @@ final class GroupSource implements Sources {
 
             @Override
             public int version(Api<?, ?> api) {
-                if (isOld && api.equals(ConsumerGroupDescribeMessages.API)) {
+                if (isOld && (api.equals(ConsumerGroupDescribeMessages.API) || api.equals(ShareGroupDescribeMessages.API))) {
                     return -1;
                 }
                 return isOld && api.equals(OffsetFetchMessages.API) ? 6 : api.maxVersion();
@@ -64,7 +69,7 @@ final class GroupSource implements Sources {
             @SuppressWarnings("unchecked")
             public <Q, R> CompletableFuture<R> call(Api<Q, R> api, int version, Q request, Duration timeout) {
                 requests++;
-                return later(loop, () -> (R) tamper.apply(respond(request, version)));
+                return later(loop, () -> (R) tamper.apply(respondAboutQueues(request).orElseGet(() -> respond(request, version))));
             }
 
             @Override
@@ -139,6 +144,33 @@ final class GroupSource implements Sources {
                 .toList());
     }
 
+    private Optional<Object> respondAboutQueues(Object request) {
+        if (request instanceof ShareGroupDescribeMessages.Request asked) {
+            String name = asked.groupIds().get(0);
+            KafkaError error = queueError == KafkaError.NONE ? errorOf(name, "share") : queueError;
+            return Optional.of(new ShareGroupDescribeMessages.Response(List.of(
+                    new ShareGroupDescribeMessages.Group(error, null, name, stateOf(name, "share"), 0, 0, "", List.of(), 0))));
+        } else if (request instanceof DescribeShareGroupOffsetsMessages.Request asked) {
+            return Optional.of(new DescribeShareGroupOffsetsMessages.Response(
+                    asked.groups().stream().map(each -> starts(each.groupId())).toList()));
+        }
+        return Optional.empty();
+    }
+
+    private DescribeShareGroupOffsetsMessages.GroupResult starts(String name) {
+        return new DescribeShareGroupOffsetsMessages.GroupResult(
+                name,
+                group(name).offsets.entrySet().stream()
+                        .map(each -> new DescribeShareGroupOffsetsMessages.TopicResult(
+                                each.getKey().topic(),
+                                topicId,
+                                List.of(new DescribeShareGroupOffsetsMessages.PartitionResult(
+                                        each.getKey().partition(), each.getValue(), EPOCH, -1, startError, null))))
+                        .toList(),
+                startsError,
+                null);
+    }
+
     private String stateOf(String name, String type) {
         return groups.containsKey(name) && group(name).type.equals(type) ? group(name).state : "Dead";
     }
@@ -153,6 +185,7 @@ final class GroupSource implements Sources {
         return new OffsetFetchMessages.GroupResult(
                 isOld ? "" : name,
                 group.offsets.entrySet().stream()
+                        .filter(each -> !group.type.equals("share"))
                         .map(each -> new OffsetFetchMessages.TopicResult(
                                 each.getKey().topic(),
                                 topicId,

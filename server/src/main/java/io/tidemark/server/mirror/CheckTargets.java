@@ -51,6 +51,7 @@ record CheckTargets(BrokerContext context, String clusterId, Optional<LocalAcls>
                 .sum();
         return new Target.Room(
                 view.format() >= StorageFormat.MIRRORS,
+                view.format() >= StorageFormat.QUEUES,
                 view.brokers().values().stream().allMatch(BrokerRegistration::hasStore),
                 brokers.size(),
                 LiveConfig.topicDefaults(context.config().topicDefaults(), view.policy())
