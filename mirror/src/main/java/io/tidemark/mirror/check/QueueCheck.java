@@ -37,8 +37,8 @@ record QueueCheck(Inspection inspection) {
             warn(queue, "queues (share groups) are not copied below storage format " + StorageFormat.QUEUES
                     + "; run: tidemark cluster upgrade-format");
         }
-        warn(queue, "a queue (a share group) continues at its first unfinished record in each partition:"
-                + " finished records above that are delivered again, and delivery counts begin anew");
+        warn(queue, "a queue (a share group) continues at or before its first unfinished record in each partition:"
+                + " finished records from there on are delivered again, and delivery counts begin anew");
     }
 
     private void judge(ResourceResult result) {
