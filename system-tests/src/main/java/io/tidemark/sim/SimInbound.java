@@ -2,6 +2,7 @@ package io.tidemark.sim;
 
 import com.google.protobuf.Message;
 import io.tidemark.coordination.broker.QuotaStore;
+import io.tidemark.model.AclPolicy;
 import io.tidemark.model.ClientQuota;
 import io.tidemark.model.QuotaChange;
 import io.tidemark.server.api.AclApi;
@@ -40,7 +41,7 @@ record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier ann
                         (request, callback) -> notSimulated(),
                         broker.groupOverrides(),
                         LogLevels.ofEmbeddedBroker()),
-                new AclApi((change, validateOnly, callback) -> notSimulated(), SimInbound::notSimulated),
+                new AclApi((change, validateOnly, callback) -> notSimulated(), () -> new AclPolicy(false, List.of(), List.of())),
                 new UserApi(
                         (changes, validateOnly, callback) -> notSimulated(),
                         SimInbound::notSimulated,

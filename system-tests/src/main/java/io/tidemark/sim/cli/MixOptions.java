@@ -86,6 +86,12 @@ final class MixOptions {
     private int autopilotOneIn = Mix.ORDINARY.autopilotOneIn();
 
     @Option(
+            names = "--queues-one-in",
+            paramLabel = "N",
+            description = "one run in N has a queue, of those without a mirror, deletions or the autopilot; 0 for none; default: 9")
+    private int queuesOneIn = Mix.ORDINARY.queuesOneIn();
+
+    @Option(
             names = "--sequence",
             paramLabel = "NAME",
             description = "play these faults instead of drawn ones: ${COMPLETION-CANDIDATES}")
@@ -120,6 +126,9 @@ final class MixOptions {
         if (autopilotOneIn < 0) {
             throw new ParameterException(command.commandLine(), "--autopilot-one-in must not be negative");
         }
+        if (queuesOneIn < 0) {
+            throw new ParameterException(command.commandLine(), "--queues-one-in must not be negative");
+        }
         return new Mix(
                 families(),
                 steps,
@@ -129,7 +138,8 @@ final class MixOptions {
                 transactionsOneIn,
                 tieredOneIn,
                 mirroredOneIn,
-                autopilotOneIn);
+                autopilotOneIn,
+                queuesOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */
@@ -165,6 +175,9 @@ final class MixOptions {
         }
         if (mix.autopilotOneIn() != Mix.ORDINARY.autopilotOneIn()) {
             words.add("--autopilot-one-in " + mix.autopilotOneIn());
+        }
+        if (mix.queuesOneIn() != Mix.ORDINARY.queuesOneIn()) {
+            words.add("--queues-one-in " + mix.queuesOneIn());
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.sim.autopilot.AutopilotCoverage;
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.mirror.MirrorCoverage;
+import io.tidemark.sim.queue.QueueCoverage;
 import io.tidemark.sim.run.RunCounts;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.RunResult;
@@ -56,6 +57,7 @@ final class ReportText {
                 report.mean(sum.leaderChanges())));
         addCounts(lines, sum.groups(), Coverage.values(), Coverage::text);
         addCounts(lines, sum.transactions(), TxnCoverage.values(), TxnCoverage::text);
+        addCounts(lines, sum.queues(), QueueCoverage.values(), QueueCoverage::text);
         addCounts(lines, sum.tiers(), TierCoverage.values(), TierCoverage::text);
         addCounts(lines, sum.mirrors(), MirrorCoverage.values(), MirrorCoverage::text);
         addCounts(lines, sum.autopilot(), AutopilotCoverage.values(), AutopilotCoverage::text);
@@ -94,6 +96,9 @@ final class ReportText {
         JsonObject transactions = new JsonObject();
         report.sum().transactions().forEach((what, count) -> transactions.addProperty(what.name(), count));
         json.add("transactions", transactions);
+        JsonObject queues = new JsonObject();
+        report.sum().queues().forEach((what, count) -> queues.addProperty(what.name(), count));
+        json.add("queues", queues);
         JsonObject tiers = new JsonObject();
         report.sum().tiers().forEach((what, count) -> tiers.addProperty(what.name(), count));
         json.add("tiers", tiers);

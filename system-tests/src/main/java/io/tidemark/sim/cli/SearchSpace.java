@@ -75,7 +75,8 @@ record SearchSpace(Plans plans, Predicate<SimPlan> condition) {
                 mix.transactionsOneIn(),
                 mix.tieredOneIn(),
                 mix.mirroredOneIn(),
-                mix.autopilotOneIn());
+                mix.autopilotOneIn(),
+                mix.queuesOneIn());
         return new SearchSpace(plans.with(other), condition);
     }
 }

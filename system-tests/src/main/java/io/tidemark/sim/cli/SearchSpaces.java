@@ -44,6 +44,7 @@ final class SearchSpaces {
         return switch (rule.rule().charAt(0)) {
             case 'G' -> ofGroups(rule);
             case 'T' -> ofTransactions(rule);
+            case 'S' -> ofQueues(rule);
             case 'F' -> ofReads(rule);
             case 'Q' -> PLAIN.only(NETWORK, OPERATOR).having("quota at");
             case 'R' -> ofTiers(rule);
@@ -165,6 +166,25 @@ final class SearchSpaces {
         };
     }
 
+    private static SearchSpace ofQueues(SafetyRule rule) {
+        SearchSpace queues = withQueue(PLAIN);
+        SearchSpace calm = queues.steps(4).only();
+        return switch (rule) {
+            case SHARE_ACK_WHEN_SAVED, DELIVERY_WHEN_SAVED, SAVE_CHECKS_TOKEN, SAVE_CHECKS_SEQUENCE -> SearchSpace.of(RareSequence.LATE_SAVES);
+            case ACK_CHECKS_HOLDER -> SearchSpace.of(RareSequence.LOCKS_EXPIRE);
+            case CLAIM_RETIRES_NOTHING, CLAIM_KEEPS_DELAY, DEAD_UNTIL_COPIED -> SearchSpace.of(RareSequence.QUEUE_CHANGES_LEADERS);
+            case CLAIM_CHECKS_EPOCH -> queues.steps(1).only(PROCESS, ZOOKEEPER, OPERATOR).having("unclean").lacking("seek");
+            case ADDED_PARTITION_FROM_START -> calm.having("latest.* grow");
+            case SHARE_SKIPS_ABORTED -> withQueue(TRANSACTIONS).steps(2).only().having("read-committed");
+            case LIMIT_CUTS_BATCH -> calm.having("unfinished \\d ");
+            default -> calm;
+        };
+    }
+
+    private static SearchSpace withQueue(SearchSpace space) {
+        return SearchSpace.of(space.plans().mix().withQueuesOneIn(1)).having("queue lock");
+    }
+
     private static SearchSpace ofReads(SafetyRule rule) {
         SearchSpace damage = PLAIN.only(DAMAGE, OPERATOR).having("cleanup delete");
         return switch (rule) {
@@ -244,6 +264,6 @@ final class SearchSpaces {
     private static SearchSpace workloads(int groups, int transactions, int tiers, int mirrors) {
         Mix mix = Mix.ORDINARY;
         return SearchSpace.of(new Mix(
-                mix.families(), mix.steps(), mix.rules(), mix.truncation(), groups, transactions, tiers, mirrors, 0));
+                mix.families(), mix.steps(), mix.rules(), mix.truncation(), groups, transactions, tiers, mirrors, 0, 0));
     }
 }

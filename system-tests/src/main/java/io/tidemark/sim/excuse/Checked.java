@@ -21,6 +21,9 @@ public enum Checked {
     TXN_OUTCOMES("outcomes of transactions (T2, T3, T5)"),
     TXN_OFFSETS("offsets in transactions (T7)"),
     TXNS_SETTLE("transactions settle by themselves (T6)"),
+    QUEUE_DELIVERIES("queues' holders, counts and delays (S1 to S3, S7)"),
+    QUEUE_RECORDS("queues skip and invent nothing (S4 to S6)"),
+    QUEUES_SETTLE("queues settle (S8)"),
     TIER_READS("reads and restarts from a tier (R6, R7)"),
     TIERS_SETTLE("tiers settle (R10)"),
     MIRROR_COPIES("mirrors read as their sources (M1, M4)"),
@@ -54,6 +57,7 @@ public enum Checked {
                 plan.transactions().stream()
                         .anyMatch(client -> client instanceof TxnClientPlan.Writer writer && writer.commitsOffsets());
             case AUTOPILOT_MOVES, REPAIRS_DONE -> plan.fleet().isPresent();
+            case QUEUE_DELIVERIES, QUEUE_RECORDS, QUEUES_SETTLE -> plan.queue().isPresent();
             case TUNING_ENDS -> FleetPlan.isSteady(plan);
             case TIER_READS, TIERS_SETTLE -> plan.tiering().isPresent();
             case MIRROR_COPIES, MIRROR_WRITES, MIRROR_POSITIONS, MIRRORS_SETTLE ->

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * Follows one partition of the offsets topic. It passes committed batches to the checks of their groups, and checks G2: whenever a shard
  * waits for no write it equals the replay of all that was ever committed, and after a load also that of the compacted log on its disk.
  */
-final class OffsetsLog {
+public final class OffsetsLog {
     private final TopicPartition partition;
     private final SimCluster cluster;
     private final List<SimGroup> groups;
@@ -58,6 +58,16 @@ final class OffsetsLog {
         this.lineage = new Lineage(cluster.checks(), partition);
     }
 
+    /** Checks G2 from now on, in a partition that has no consumer group of the plan. */
+    public static void watch(SimCluster cluster, TopicPartition partition) {
+        cluster.world().afterEach(new OffsetsLog(partition, cluster, List.of(), what -> {})::afterEvent);
+    }
+
+    /** The batch's records, without the barriers. */
+    public static List<GroupRecord> decode(BatchMark batch) {
+        return replay(batch, new TreeMap<>());
+    }
+
     void afterEvent() {
         RunChecks checks = cluster.checks();
         lineage.follow(this::onLoss, this::onCommitted);
@@ -72,7 +82,7 @@ final class OffsetsLog {
 
     private void onLoss(Lineage.Loss loss) {
         loss.lost().stream()
-                .flatMap(batch -> replay(batch, new TreeMap<>()).stream())
+                .flatMap(batch -> decode(batch).stream())
                 .forEach(record -> reached.add(record.key().group()));
         for (SimGroup group : groups) {
             if (cluster.checks().excuses().useIf(Excuse.LOST_GROUP_RECORDS, reached.contains(group.name))) {

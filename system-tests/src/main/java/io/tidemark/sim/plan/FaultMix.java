@@ -95,7 +95,9 @@ public final class FaultMix {
             return RestoreSequence.draw(seed, mix.rules());
         }
         SeededRandomness chance = new SeededRandomness(seed).fork("plan");
-        return AutopilotMix.over(withoutFleet(seed, mix, chance), mix, chance.fork("autopilot"));
+        Mix rest = mix.queuesOneIn() == 1 ? mix.withMirroredOneIn(0).withAutopilotOneIn(0) : mix;
+        SimPlan plan = AutopilotMix.over(withoutFleet(seed, rest, chance), rest, chance.fork("autopilot"));
+        return QueueMix.over(plan, mix, chance.fork("queues"));
     }
 
     private static SimPlan withoutFleet(long seed, Mix mix, SeededRandomness chance) {

@@ -40,8 +40,11 @@ public record MemberPlan(int id, String group, Protocol protocol, int instance, 
 
     /** Such as {@code member 200 group a eager instance 0 start 10ms die 900ms}. */
     String text() {
-        return "member " + id + " group " + group + " " + word(protocol) + " instance " + instance
-                + steps.stream()
+        return "member " + id + " group " + group + " " + word(protocol) + " instance " + instance + text(steps);
+    }
+
+    static String text(List<Step> steps) {
+        return steps.stream()
                         .map(step -> " " + word(step.action) + " " + step.atMs + "ms")
                         .collect(Collectors.joining());
     }
@@ -53,6 +56,10 @@ public record MemberPlan(int id, String group, Protocol protocol, int instance, 
         String group = words.next("a group");
         Protocol protocol = words.oneOf(Protocol.values(), MemberPlan::word);
         int instance = words.number("instance", 0, MOST_ID);
+        return new MemberPlan(id, group, protocol, instance, readSteps(words));
+    }
+
+    static List<Step> readSteps(Words words) {
         List<Step> steps = new ArrayList<>();
         while (!words.isEmpty()) {
             Action action = words.oneOf(Action.values(), MemberPlan::word);
@@ -62,10 +69,10 @@ public record MemberPlan(int id, String group, Protocol protocol, int instance, 
             }
             steps.add(new Step(action, atMs));
         }
-        return new MemberPlan(id, group, protocol, instance, steps);
+        return steps;
     }
 
-    private static String word(Enum<?> constant) {
+    static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 }

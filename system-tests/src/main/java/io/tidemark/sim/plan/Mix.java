@@ -19,6 +19,7 @@ import java.util.TreeSet;
  * @param tieredOneIn the same for tiered topics
  * @param mirroredOneIn the same for a topic that is a mirror
  * @param autopilotOneIn the same for a fleet in which the autopilot moves replicas
+ * @param queuesOneIn the same for a queue, among the plans that can have one
  */
 public record Mix(
         SortedSet<FaultFamily> families,
@@ -29,7 +30,8 @@ public record Mix(
         int transactionsOneIn,
         int tieredOneIn,
         int mirroredOneIn,
-        int autopilotOneIn) {
+        int autopilotOneIn,
+        int queuesOneIn) {
     /** The ordinary mix: every family, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.allOf(FaultFamily.class)),
@@ -40,7 +42,8 @@ public record Mix(
             10,
             3,
             8,
-            40);
+            40,
+            9);
 
     /** Flipped bits among faults that lose no data, so that a damaged replica has sound ones beside it. */
     public static final Mix DAMAGE = new Mix(
@@ -50,9 +53,9 @@ public record Mix(
             SafetyRules.ALL,
             TruncationMode.LEADER_EPOCH);
 
-    /** Without groups, transactions, tiered topics, mirrors and fleets. */
+    /** Without groups, transactions, tiered topics, mirrors, fleets and queues. */
     public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-        this(families, steps, rules, truncation, 0, 0, 0, 0, 0);
+        this(families, steps, rules, truncation, 0, 0, 0, 0, 0, 0);
     }
 
     public Mix {
@@ -73,13 +76,13 @@ public record Mix(
                 transactionsOneIn,
                 tieredOneIn,
                 mirroredOneIn,
-                autopilotOneIn);
+                autopilotOneIn, queuesOneIn);
     }
 
     /** The same with transactions in one plan in so many. */
     public Mix withTransactionsOneIn(int plans) {
         return new Mix(
-                families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn, autopilotOneIn);
+                families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn, autopilotOneIn, queuesOneIn);
     }
 
     /** The same with tiered topics in one plan in so many. */
@@ -93,19 +96,24 @@ public record Mix(
                 transactionsOneIn,
                 plans,
                 mirroredOneIn,
-                autopilotOneIn);
+                autopilotOneIn, queuesOneIn);
     }
 
     /** The same with a mirror in one plan in so many. */
     public Mix withMirroredOneIn(int plans) {
         return new Mix(
-                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans, autopilotOneIn);
+                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans, autopilotOneIn, queuesOneIn);
     }
 
     /** The same with a fleet in one plan in so many. */
     public Mix withAutopilotOneIn(int plans) {
         return new Mix(
-                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, plans);
+                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, plans, queuesOneIn);
+    }
+
+    /** The same with a queue in one plan in so many. */
+    public Mix withQueuesOneIn(int plans) {
+        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, autopilotOneIn, plans);
     }
 
     /** The same with another way to truncate. */
@@ -119,6 +127,6 @@ public record Mix(
                 transactionsOneIn,
                 tieredOneIn,
                 mirroredOneIn,
-                autopilotOneIn);
+                autopilotOneIn, queuesOneIn);
     }
 }

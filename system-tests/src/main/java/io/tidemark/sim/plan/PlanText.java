@@ -73,6 +73,7 @@ public final class PlanText {
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
         plan.transactions().forEach(client -> line(text, client.text()));
+        plan.queue().ifPresent(queue -> line(text, queue.text()));
         plan.quotas().forEach(step -> line(text, step.text()));
         line(text, "length " + plan.lengthMs() + "ms");
         plan.faults().forEach(fault -> line(text, fault.text()));
@@ -123,6 +124,7 @@ public final class PlanText {
         private Optional<MirrorPlan> mirroring = Optional.empty();
         private Optional<AutopilotPlan> autopilot = Optional.empty();
         private Optional<FleetPlan> fleet = Optional.empty();
+        private Optional<QueuePlan> queue = Optional.empty();
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
@@ -141,7 +143,8 @@ public final class PlanText {
                     tiering,
                     mirroring,
                     autopilot,
-                    fleet);
+                    fleet,
+                    queue);
         }
 
         void read(Words words) {
@@ -169,6 +172,11 @@ public final class PlanText {
                 transactions.add(TxnClientPlan.Writer.read(words));
             } else if (words.take("txn-consumer")) {
                 transactions.add(TxnClientPlan.Reader.read(words));
+            } else if (words.take("queue")) {
+                queue = Optional.of(QueuePlan.read(words));
+            } else if (words.take("worker")) {
+                QueuePlan joined = queue.orElseThrow(() -> words.expected("a queue first", "worker"));
+                queue = Optional.of(joined.with(QueuePlan.Worker.read(words)));
             } else if (words.take("quota")) {
                 quotas.add(QuotaStep.read(words));
             } else if (words.take("length")) {

@@ -48,6 +48,54 @@ public enum RareSequence {
             at 950ms hold fetch 3 -> 1 for 800ms
             """),
 
+    /** Workers outlast their locks, and acknowledge records that others hold by then. */
+    LOCKS_EXPIRE("""
+            brokers 3 session 600ms lag 400ms
+            client 100 acks all idempotence on partition 0 rate 60
+            queue lock 40ms deliveries 5 unfinished 30 backoff 0ms
+            worker 400 kafka records 2 start 0ms
+            worker 401 kafka records 2 start 0ms
+            worker 402 kafka records 2 start 0ms
+            worker 403 native records 2 start 0ms
+            length 1000ms
+            """),
+    /** Each leader is deposed while its last save is on its way, and other saves arrive twice. */
+    LATE_SAVES("""
+            brokers 3 session 600ms lag 400ms
+            client 100 acks all idempotence on partition 0 rate 120
+            queue lock 300ms deliveries 4 unfinished 50 backoff 0ms
+            worker 400 kafka records 2 start 0ms
+            worker 401 kafka records 2 start 0ms
+            worker 402 kafka records 2 start 0ms
+            worker 403 kafka records 2 start 0ms
+            length 1000ms
+            at 100ms duplicate leader -> coordinator permille 500 late 100ms for 200ms
+            at 300ms hold save-queue leader -> coordinator for 200ms
+            at 370ms transfer follower
+            at 450ms duplicate leader -> coordinator permille 500 late 100ms for 150ms
+            at 600ms hold save-queue leader -> coordinator for 200ms
+            at 670ms transfer follower
+            at 850ms hold save-queue leader -> coordinator for 150ms
+            at 900ms transfer follower
+            """),
+    /** Each new leader finds delayed records, last attempts that are held, and dead letters on their way. */
+    QUEUE_CHANGES_LEADERS("""
+            brokers 3 session 600ms lag 400ms
+            client 100 acks all idempotence on partition 0 rate 150
+            queue lock 300ms deliveries 2 unfinished 50 backoff 150ms dead-letters
+            worker 400 kafka records 10 start 0ms
+            worker 401 kafka records 10 start 0ms
+            worker 402 native records 10 start 0ms
+            length 1000ms
+            at 100ms hold kafka-produce leader -> follower for 200ms
+            at 300ms transfer follower
+            at 350ms hold kafka-produce leader -> follower for 200ms
+            at 450ms transfer follower
+            at 500ms hold kafka-produce leader -> follower for 200ms
+            at 600ms transfer follower
+            at 750ms transfer follower
+            at 900ms transfer follower
+            """),
     /** A member's heartbeats arrive again while it has to give up partitions. */
     LATE_HEARTBEATS("""
             brokers 3 session 600ms lag 400ms

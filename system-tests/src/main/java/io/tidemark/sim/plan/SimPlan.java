@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param mirroring empty unless the topic is a mirror; then there are no clients, members or transactions
  * @param autopilot empty if it has its default settings
  * @param fleet empty if all brokers start together, and hold the main topic
+ * @param queue empty if none reads the topics
  */
 public record SimPlan(
         long seed,
@@ -41,7 +42,8 @@ public record SimPlan(
         Optional<TierPlan> tiering,
         Optional<MirrorPlan> mirroring,
         Optional<AutopilotPlan> autopilot,
-        Optional<FleetPlan> fleet) {
+        Optional<FleetPlan> fleet,
+        Optional<QueuePlan> queue) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,
@@ -62,6 +64,7 @@ public record SimPlan(
                 1,
                 0,
                 List.of(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -146,6 +149,11 @@ public record SimPlan(
         return with(copy -> copy.fleet = other);
     }
 
+    /** The same with another queue. */
+    public SimPlan withQueue(Optional<QueuePlan> other) {
+        return with(copy -> copy.queue = other);
+    }
+
     /** The same on another cluster. */
     public SimPlan withShape(ClusterShape other) {
         return with(copy -> copy.shape = other);
@@ -171,6 +179,7 @@ public record SimPlan(
         Optional<MirrorPlan> mirroring = SimPlan.this.mirroring;
         Optional<AutopilotPlan> autopilot = SimPlan.this.autopilot;
         Optional<FleetPlan> fleet = SimPlan.this.fleet;
+        Optional<QueuePlan> queue = SimPlan.this.queue;
 
         SimPlan plan() {
             return new SimPlan(
@@ -188,7 +197,8 @@ public record SimPlan(
                     tiering,
                     mirroring,
                     autopilot,
-                    fleet);
+                    fleet,
+                    queue);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.sim.autopilot.AutopilotCoverage;
 import io.tidemark.sim.excuse.Judged;
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.mirror.MirrorCoverage;
+import io.tidemark.sim.queue.QueueCoverage;
 import io.tidemark.sim.quota.QuotaCounts;
 import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  * @param tiers what happened to tiered topics
  * @param mirrors the same for mirrors
  * @param autopilot the same for the autopilot's moves
+ * @param queues the same for queues
  */
 public record RunCounts(
         long events,
@@ -48,7 +50,8 @@ public record RunCounts(
         QuotaCounts quotas,
         SortedMap<TierCoverage, Long> tiers,
         SortedMap<MirrorCoverage, Long> mirrors,
-        SortedMap<AutopilotCoverage, Long> autopilot) {
+        SortedMap<AutopilotCoverage, Long> autopilot,
+        SortedMap<QueueCoverage, Long> queues) {
     /** Nothing happened yet. */
     public static final RunCounts NONE = new RunCounts(
             0,
@@ -65,6 +68,7 @@ public record RunCounts(
             new TreeMap<>(),
             0,
             QuotaCounts.NONE,
+            new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>());
@@ -88,7 +92,8 @@ public record RunCounts(
                 quotas.plus(other.quotas),
                 sum(tiers, other.tiers),
                 sum(mirrors, other.mirrors),
-                sum(autopilot, other.autopilot));
+                sum(autopilot, other.autopilot),
+                sum(queues, other.queues));
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -4,6 +4,7 @@ import io.tidemark.sim.autopilot.AutopilotCoverage;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.mirror.MirrorCoverage;
+import io.tidemark.sim.queue.QueueCoverage;
 import io.tidemark.sim.tier.TierCoverage;
 import io.tidemark.sim.txn.TxnCoverage;
 import java.time.Duration;
@@ -80,6 +81,7 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
                     .filter(what -> !sum.mirrors().containsKey(what))
                     .forEach(what -> missed.add("no " + what.text()));
         }
+        missed.addAll(QueueCoverage.missed(sum.queues()));
         missed.addAll(AutopilotCoverage.missed(sum.autopilot()));
         if (sum.quotas().runs() >= RUNS_FOR_COVERAGE
                 && Math.min(sum.quotas().throttledProduce(), sum.quotas().throttledFetch()) == 0) {

@@ -2,6 +2,7 @@ package io.tidemark.sim.run;
 
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.MemberPlan;
+import io.tidemark.sim.plan.QueuePlan;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TierPlan;
 import io.tidemark.sim.plan.TimedFault;
@@ -113,6 +114,9 @@ public final class Shrinker {
     }
 
     private void dropMembers() {
+        for (QueuePlan.Worker worker : best.queue().map(QueuePlan::workers).orElse(List.of())) {
+            attempt(best.withQueue(best.queue().map(queue -> queue.without(worker))));
+        }
         for (MemberPlan member : best.members()) {
             attempt(best.withMembers(best.members().stream()
                     .filter(other -> !other.equals(member))

@@ -32,6 +32,7 @@ import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.ClusterShape;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.ZooKeeperFault;
+import io.tidemark.sim.queue.QueueWorkload;
 import io.tidemark.sim.quota.SimQuotas;
 import io.tidemark.sim.tier.TierSetup;
 import io.tidemark.sim.tier.TierWorkload;
@@ -75,6 +76,7 @@ public final class SimRun {
     private final GroupWorkload groups;
     private final TxnWorkload transactions;
     private final Optional<DeletionWorkload> deletions;
+    private final Optional<QueueWorkload> queue;
     private boolean isFinished;
     private boolean isHistoryJudged;
 
@@ -96,6 +98,7 @@ public final class SimRun {
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
         this.transactions = new TxnWorkload(cluster, site, topics);
+        this.queue = plan.queue().map(planned -> new QueueWorkload(cluster, site, plan));
         this.deletions = DeletionWorkload.of(cluster, plan, fleet);
         if (hasWrongClock(plan)) {
             world.afterEach(new ClockCheck(cluster, topics)::afterEvent);
@@ -141,7 +144,7 @@ public final class SimRun {
         if (!plan.transactions().isEmpty()) {
             return settings.withUpkeep(TxnWorkload.UPKEEP);
         }
-        return plan.members().isEmpty() && DeletionWorkload.in(plan).isEmpty()
+        return plan.members().isEmpty() && plan.queue().isEmpty() && DeletionWorkload.in(plan).isEmpty()
                 ? settings
                 : settings.withUpkeep(CLEANING);
     }
@@ -204,6 +207,7 @@ public final class SimRun {
                 cluster.replicationFactor(),
                 configs(plan.shape())));
         deletions.ifPresent(DeletionWorkload::createTopic);
+        queue.ifPresent(QueueWorkload::createTopics);
         if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.EarlyBackup)) {
             if (!plan.transactions().isEmpty()) {
                 transactions.createTopics();
@@ -216,6 +220,7 @@ public final class SimRun {
             transactions.prepareOffsets();
         }
         deletions.ifPresent(DeletionWorkload::prepare);
+        queue.ifPresent(QueueWorkload::prepare);
         SilenceCheck.begin(cluster, plan);
         striker.begin(plan.faults());
         fleet.ifPresent(Fleet::start);
@@ -223,12 +228,14 @@ public final class SimRun {
         deletions.ifPresent(DeletionWorkload::start);
         workload.start();
         groups.start();
+        queue.ifPresent(QueueWorkload::start);
         plan.transactions().forEach(transactions::start);
         tiers.ifPresent(TierWorkload::start);
         cluster.run(Duration.ofMillis(plan.lengthMs()));
         tiers.ifPresent(TierWorkload::stop);
         workload.stop();
         transactions.stop();
+        queue.ifPresent(QueueWorkload::stop);
         deletions.ifPresent(DeletionWorkload::stop);
         striker.end();
         cluster.healAndStart(LONGEST_DRAIN);
@@ -299,6 +306,7 @@ public final class SimRun {
         }
         cluster.await("all brokers have the last quotas", quotas::areAdopted, LONGEST_DRAIN);
         transactions.finish();
+        queue.ifPresent(QueueWorkload::finish);
         groups.finish(checks::isAtRest);
         deletions.ifPresent(DeletionWorkload::finish);
         checks.compareReplicas();
@@ -355,6 +363,7 @@ public final class SimRun {
                 quotas.counts(),
                 tiers.map(TierWorkload::counts).orElseGet(TreeMap::new),
                 mirrors.map(MirrorWorkload::counts).orElseGet(TreeMap::new),
-                fleet.map(Fleet::counts).orElseGet(TreeMap::new));
+                fleet.map(Fleet::counts).orElseGet(TreeMap::new),
+                queue.map(QueueWorkload::counts).orElseGet(TreeMap::new));
     }
 }

@@ -203,6 +203,7 @@ final class SimMainTest {
                 "run --seeds 1..2 --steps -1",
                 "run --seeds 1..2 --tiered-one-in -1",
                 "run --seeds 1..2 --mirrored-one-in -1",
+                "run --seeds 1..2 --queues-one-in -1",
                 "run --seeds 1..2 --without EVERYTHING",
                 "run --seeds 1..2 --truncation never",
                 "replay /no/such/file",

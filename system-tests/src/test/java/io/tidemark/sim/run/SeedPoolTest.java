@@ -129,7 +129,7 @@ final class SeedPoolTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 0,
-                QuotaCounts.NONE,
+                QuotaCounts.NONE, new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>());
@@ -176,7 +176,7 @@ final class SeedPoolTest {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         0,
-                        QuotaCounts.NONE,
+                        QuotaCounts.NONE, new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>()),

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs of the ordinary mix that all have tiered topics. */
 final class TierRunTest {
-    private static final Mix TIERED = Mix.ORDINARY.withTieredOneIn(1).withMirroredOneIn(0);
+    private static final Mix TIERED = Mix.ORDINARY.withTieredOneIn(1).withMirroredOneIn(0).withQueuesOneIn(0);
 
     // Fails if: TierMix draws no trims; TierSetup sets no local retention
     @Test
@@ -31,7 +31,7 @@ final class TierRunTest {
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
             RunResult result = run(seed, TIERED, Trace.OFF);
             assertThat(result.violated())
-                    .as("./tidemark-sim replay %d --tiered-one-in 1 --mirrored-one-in 0", seed)
+                    .as("./tidemark-sim replay %d --tiered-one-in 1 --mirrored-one-in 0 --queues-one-in 0", seed)
                     .isEmpty();
             missing.removeAll(result.counts().tiers().keySet());
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs of the ordinary mix that all have transactions, and no tiers. The other planted faults of transactions have scenarios. */
 final class TransactionRunTest {
     private static final Mix TRANSACTIONS =
-            Mix.ORDINARY.withTransactionsOneIn(1).withTieredOneIn(0).withMirroredOneIn(0);
+            Mix.ORDINARY.withTransactionsOneIn(1).withTieredOneIn(0).withMirroredOneIn(0).withQueuesOneIn(0);
 
     // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
     @Test
@@ -34,7 +34,7 @@ final class TransactionRunTest {
                 .run(Seeds.from(1, 40), seed -> run(seed, TRANSACTIONS, Trace.OFF), result -> {});
 
         assertThat(report.violations())
-                .as("replay with ./tidemark-sim replay SEED --transactions-one-in 1")
+                .as("replay with ./tidemark-sim replay SEED --transactions-one-in 1 --queues-one-in 0")
                 .isEmpty();
         assertThat(report.sum().transactions().keySet())
                 .containsAll(Stream.of(TxnCoverage.values())
