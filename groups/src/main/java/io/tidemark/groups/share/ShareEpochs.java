@@ -57,6 +57,16 @@ public final class ShareEpochs {
         return List.copyOf(longer);
     }
 
+    /** Whether the record that the queue has read at the offset is of that epoch, or either epoch is unknown. */
+    static boolean mayBeOf(List<EpochStart> epochs, long offset, int epoch) {
+        for (int i = epochs.size() - 1; i >= 0 && epoch >= 0; i--) {
+            if (epochs.get(i).offset() <= offset) {
+                return epochs.get(i).epoch() == epoch;
+            }
+        }
+        return true;
+    }
+
     private static List<EpochStart> below(List<EpochStart> epochs, long end) {
         return epochs.stream().filter(start -> start.offset() < end).toList();
     }

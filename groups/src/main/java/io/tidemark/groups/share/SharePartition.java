@@ -267,7 +267,10 @@ public final class SharePartition {
         for (Span span : spans.within(range.first(), range.last())) {
             State state = span.state();
             boolean isHolder = rules.keeps(SafetyRule.ACK_CHECKS_HOLDER) ? state.isDeliveredTo(member) : state.isDelivered();
-            if (!isHolder && state.phase() != Phase.DEAD) {
+            // After a truncation the member may hold another record here, by a response that it never got.
+            boolean isMeant = ShareEpochs.mayBeOf(epochs, span.first(), range.batchEpoch())
+                    && ShareEpochs.mayBeOf(epochs, span.last(), range.batchEpoch());
+            if (!(isHolder && isMeant) && state.phase() != Phase.DEAD) {
                 return false;
             }
         }

@@ -18,6 +18,7 @@ import io.tidemark.groups.share.ShareState.Run;
 import io.tidemark.groups.share.ShareState.Status;
 import io.tidemark.model.SafetyRules;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SharePartitionTest {
@@ -53,6 +54,23 @@ final class SharePartitionTest {
             assertThat(fetch(A, 5)).containsExactly(new Acquired(first, first + 4, 1));
         }
         assertThat(fetch(A, 5)).isEmpty();
+    }
+
+    @Test
+    void shouldNotApplyTheAcceptOfATruncatedRecordToItsSuccessor() {
+        fetch(A, 4);
+        log = List.of(new Batch(0, 1, 0, true), new Batch(2, 9, 1, true));
+        partition = claim(ShareEpochs.reconcile(partition.state(0), epoch -> Optional.of(new ShareEpochs.End(0, 2)), 10, SafetyRules.ALL));
+        fetch(A, 4);
+
+        assertThat(acceptInEpoch(0, 3, 0)).isEqualTo(Verdict.NOT_HELD);
+        assertThat(acceptInEpoch(0, 1, 0)).isEqualTo(Verdict.APPLIED);
+        assertThat(partition.counts().held()).isEqualTo(2);
+        assertThat(acceptInEpoch(2, 3, 1)).isEqualTo(Verdict.APPLIED);
+    }
+
+    private Verdict acceptInEpoch(long first, long last, int epoch) {
+        return partition.acknowledge(A.id(), List.of(new Acknowledgement(first, last, ACCEPT, Acknowledgement.QUEUE_DELAY, epoch)), 0);
     }
 
     // KAFKA-19859

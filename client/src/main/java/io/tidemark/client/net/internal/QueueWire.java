@@ -39,8 +39,12 @@ public final class QueueWire {
         GAP
     }
 
-    /** Of the offsets from {@code first} to {@code last} inclusive. */
-    public record Ack(Partition partition, long first, long last, AckType type, int delayMs) {}
+    /**
+     * Of the offsets from {@code first} to {@code last} inclusive.
+     *
+     * @param batchEpoch the leader epoch of their batches; negative if it is not known
+     */
+    public record Ack(Partition partition, long first, long last, AckType type, int delayMs, int batchEpoch) {}
 
     /** The part of a call that asks for records. */
     public record Fetch(List<Partition> added, List<Partition> forgotten, int maxRecords, int maxBytes, int maxWaitMs) {}

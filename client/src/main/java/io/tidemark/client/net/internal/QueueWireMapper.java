@@ -60,6 +60,9 @@ public final class QueueWireMapper {
                     .setFirstOffset(ack.first())
                     .setLastOffset(ack.last())
                     .setType(QueueAcknowledgement.Type.valueOf("TYPE_" + ack.type().name()));
+            if (ack.batchEpoch() >= 0) {
+                wire.setBatchEpoch(ack.batchEpoch());
+            }
             if (ack.delayMs() != QueueWire.QUEUE_DELAY) {
                 wire.setDelayMs(ack.delayMs());
             }

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class AcquiredRecords {
     private final NavigableMap<Long, Long> ranges = new TreeMap<>();
     private final Map<Long, LogRecord> records = new HashMap<>();
+
+    /** By the last offset of each batch that was read. */
+    private final NavigableMap<Long, Integer> epochs = new TreeMap<>();
+
     private long decodedUpTo;
     private long sizeBytes;
     private @Nullable String damage;
@@ -39,6 +43,7 @@ final class AcquiredRecords {
         if (!batch.isCrcValid()) {
             throw new InvalidBatchException("CRC mismatch in " + batch);
         }
+        epochs.put(batch.lastOffset(), batch.partitionLeaderEpoch());
         for (LogRecord record : batch.records()) {
             if (sizeBytes >= maxBytes || record.offset() > ranges.lastEntry().getValue()) {
                 decodedUpTo = record.offset();
@@ -61,6 +66,12 @@ final class AcquiredRecords {
     @Nullable
     LogRecord at(long offset) {
         return records.get(offset);
+    }
+
+    /** The leader epoch of the offset's batch; -1 if that was not read. */
+    int epochAt(long offset) {
+        Map.Entry<Long, Integer> batch = epochs.ceilingEntry(offset);
+        return batch == null ? -1 : batch.getValue();
     }
 
     /** How to acknowledge an acquired offset without a record. A damaged one counts as failed, or it would come back for ever. */

@@ -11,6 +11,9 @@ public final class Hold {
     final Partition partition;
     final long offset;
 
+    /** Tells the record from another that a truncation puts at its offset; negative if its batch was not read. */
+    int batchEpoch = -1;
+
     /** The number of the response that brought it. */
     final long response;
 

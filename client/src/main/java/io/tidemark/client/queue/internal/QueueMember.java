@@ -309,6 +309,7 @@ public final class QueueMember {
                         continue;
                     }
                     Hold hold = new Hold(id, offset, responses, nowNs());
+                    hold.batchEpoch = decoded.epochAt(offset);
                     holds.add(hold);
                     LogRecord record = decoded.at(offset);
                     if (record == null || topic == null) {

@@ -50,6 +50,9 @@ final class FakeQueue implements ClientTransport {
     /** As {@code partition:offset}. */
     final Set<String> held = new TreeSet<>();
 
+    /** Of all acknowledgements so far. */
+    final List<Integer> batchEpochs = new ArrayList<>();
+
     /** The acknowledgements that were applied, as {@code TYPE partition:first-last at broker}. */
     final List<String> applied = new ArrayList<>();
 
@@ -151,6 +154,7 @@ final class FakeQueue implements ClientTransport {
 
         private Reply<QueueWire.Result> serve(QueueWire.Call call) {
             Map<Partition, QueueWire.Part> parts = new TreeMap<>();
+            call.acks().forEach(ack -> batchEpochs.add(ack.batchEpoch()));
             call.acks().stream().collect(Collectors.groupingBy(Ack::partition)).forEach((id, acks) ->
                     parts.put(id, new QueueWire.Part(id, ErrorCode.NONE, "", apply(id, acks), ByteBuffer.allocate(0), List.of())));
             if (call.fetch() != null && call.fetch().maxRecords() > 0) {

@@ -99,6 +99,20 @@ final class QueueMemberTest implements QueueMember.Owner {
     }
 
     @Test
+    void shouldNameTheEpochOfEachBatchThatItAcknowledges() {
+        hold(1, 1);
+        RecordBatch.at(queue.offer(0, 2, 2), 0).assign(1, 7);
+        poll(1);
+        pass(100);
+
+        ack(0, AckType.ACCEPT);
+        ack(1, AckType.ACCEPT);
+        pass(100);
+
+        assertThat(queue.batchEpochs).containsExactly(1, 7);
+    }
+
+    @Test
     void shouldAskAnEmptyLeaderAgainWhileAnotherHasABacklog() {
         IntStream.rangeClosed(1, 20).forEach(offset -> queue.offer(0, offset, offset));
         poll(1);

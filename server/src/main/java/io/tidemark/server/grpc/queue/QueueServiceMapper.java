@@ -41,9 +41,10 @@ final class QueueServiceMapper {
         for (QueueAcknowledgement each : wire.getAcknowledgementsList()) {
             require(each.getDelayMs() >= 0, "delay_ms must not be negative");
             int delayMs = each.hasDelayMs() ? each.getDelayMs() : Acknowledgement.QUEUE_DELAY;
+            int batchEpoch = each.hasBatchEpoch() ? each.getBatchEpoch() : Acknowledgement.ANY_EPOCH;
             acknowledgements
                     .computeIfAbsent(partition(TopicId.parse(each.getTopicId()), each.getPartition()), id -> new ArrayList<>())
-                    .add(new Acknowledgement(each.getFirstOffset(), each.getLastOffset(), type(each.getType()), delayMs));
+                    .add(new Acknowledgement(each.getFirstOffset(), each.getLastOffset(), type(each.getType()), delayMs, batchEpoch));
         }
         require(epoch != SharePort.OPEN || (wire.hasFetch() && !wire.getClose()), "the first request must fetch, and not close");
         return new SharePort.Request(

@@ -71,10 +71,10 @@ final class QueueStreamTest implements SharePort {
         send("fetch {}");
         assertThat(events).containsExactly("FETCH_SESSION_ID_NOT_FOUND");
         exchange(OPENING);
-        exchange("member_id: 'other' acknowledgements { " + TOPIC + " last_offset: 4 type: TYPE_RELEASE delay_ms: 0 }");
+        exchange("member_id: 'other' acknowledgements { " + TOPIC + " last_offset: 4 type: TYPE_RELEASE delay_ms: 0 batch_epoch: 3 }");
         exchange("close: true");
         assertThat(requests).map(each -> each.member().id() + each.epoch()).containsExactly("m0", "m1", "m-1");
-        assertThat(requests.get(1).acknowledgements()).containsValue(List.of(new Acknowledgement(0, 4, Acknowledgement.Type.RELEASE, 0)));
+        assertThat(requests.get(1).acknowledgements()).containsValue(List.of(new Acknowledgement(0, 4, Acknowledgement.Type.RELEASE, 0, 3)));
     }
 
     @ParameterizedTest
