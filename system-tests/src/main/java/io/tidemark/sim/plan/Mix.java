@@ -43,7 +43,7 @@ public record Mix(
             3,
             8,
             40,
-            9);
+            8);
 
     /** Flipped bits among faults that lose no data, so that a damaged replica has sound ones beside it. */
     public static final Mix DAMAGE = new Mix(
