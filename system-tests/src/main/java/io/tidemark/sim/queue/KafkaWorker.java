@@ -28,6 +28,9 @@ final class KafkaWorker extends Worker {
     private SortedSet<PartitionId> assignment = new TreeSet<>();
     private int epoch;
 
+    /** After any failure a heartbeat names its topics again, and so gets the whole assignment. */
+    private boolean isInStep;
+
     KafkaWorker(SimQueue queue, QueueChecks checks, QueuePlan.Worker plan) {
         super(queue, checks, plan);
         this.calls = new Calls(queue.cluster, life.threads());
@@ -52,12 +55,14 @@ final class KafkaWorker extends Worker {
 
     private void send(int sentEpoch, Consumer<@Nullable Response> callback) {
         GroupRecord.Client client = new GroupRecord.Client(memberId(), "");
+        SortedSet<String> topics = isInStep ? null : queue.topics;
         calls.askCoordinator(
-                token -> new ShareRequest.ShareHeartbeat(token, SimQueue.NAME, memberId(), sentEpoch, client, null, sentEpoch == 0 ? queue.topics : null, false),
+                token -> new ShareRequest.ShareHeartbeat(token, SimQueue.NAME, memberId(), sentEpoch, client, null, topics, false),
                 callback);
     }
 
     private void onHeartbeat(@Nullable Response response) {
+        isInStep = response instanceof Response.Assigned;
         if (response instanceof Response.Assigned assigned) {
             epoch = assigned.epoch();
             assignment = Objects.requireNonNullElse(assigned.assignment(), assignment);
