@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Disturbances that must not cost a failover, or only one, on real processes with the default limits and the autopilot's mode
- * {@code repair}. Each broker leads one loaded topic, so each demotion is an election. {@code tidemark.silence.seconds} is the length of
+ * {@code repair}. Each broker leads one loaded topic. {@code tidemark.silence.seconds} is the length of
  * each disturbance, and {@code tidemark.silence.busyLoops} the number of busy loops for each core.
  */
 @Tag("slow")
@@ -44,6 +44,7 @@ final class FalseSilenceIT {
     private final List<LoadedTopic> topics = new ArrayList<>();
     private final List<Process> busyLoops = new ArrayList<>();
     private NamespacedBrokers brokers;
+    private final long[] seenDemotions = new long[3];
 
     @FunctionalInterface
     private interface Disturbance {
@@ -123,9 +124,24 @@ final class FalseSilenceIT {
             elections += topic.stateAt(1).leader() == id ? 0 : 1;
             longestMs = Math.max(longestMs, topic.longestPauseSince(fromNs).toMillis());
         }
+        long demotions = newDemotions();
         System.out.println(
-                what + ": " + elections + " demoted; longest wait for an acknowledgement " + longestMs + " ms");
-        assertThat(elections).as(what).isEqualTo(expected);
+                what + ": " + demotions + " demoted; longest wait for an acknowledgement " + longestMs + " ms");
+        assertThat(demotions).as("demotions after " + what).isEqualTo(expected);
+        assertThat(elections).as("moved leaders after " + what).isEqualTo(expected);
+    }
+
+    /** The most that any broker has logged since the last call. The leaders alone miss a demotion that ends before its election. */
+    private long newDemotions() throws IOException {
+        long most = 0;
+        for (int id = 1; id <= 3; id++) {
+            long logged = brokers.log(id).stream()
+                    .filter(line -> line.contains("unresponsive brokers are now") && !line.endsWith("{}"))
+                    .count();
+            most = Math.max(most, logged - seenDemotions[id - 1]);
+            seenDemotions[id - 1] = logged;
+        }
+        return most;
     }
 
     private void pause(Duration time) throws Exception {

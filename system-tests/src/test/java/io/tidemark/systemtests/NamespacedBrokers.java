@@ -62,6 +62,10 @@ final class NamespacedBrokers {
         return new Switches(directory.resolve("switches-" + broker));
     }
 
+    List<String> log(int broker) throws IOException {
+        return Files.readAllLines(directory.resolve("broker-" + broker + ".log"));
+    }
+
     void signal(int broker, String signal) {
         Shell.run("kill -" + signal + " "
                 + Objects.requireNonNull(processes.get("broker-" + broker)).pid());
