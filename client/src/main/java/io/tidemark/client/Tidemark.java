@@ -89,7 +89,11 @@ public final class Tidemark {
      * @throws java.io.UncheckedIOException if the TLS files cannot be used
      */
     public static <K, V> QueueConsumer<K, V> queue(
-            QueueConfig config, Deserializer<K> keys, Deserializer<V> values, Optional<TlsFiles> tls, Optional<Tokens> tokens) {
+            QueueConfig config,
+            Deserializer<K> keys,
+            Deserializer<V> values,
+            Optional<TlsFiles> tls,
+            Optional<Tokens> tokens) {
         ClientThread thread = new ClientThread("tidemark-queue");
         GrpcTransport transport =
                 new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), config.clientId());

@@ -77,7 +77,8 @@ final class ClassicGuests implements ClassicHost {
             expect(id, joining, Owed.SYNC);
         }
         group.reply(
-                request.token(), new Joined(generation, group.protocolType(), protocol.name(), "", id, List.of(), false));
+                request.token(),
+                new Joined(generation, group.protocolType(), protocol.name(), "", id, List.of(), false));
     }
 
     private void checkAdmission(Join request, @Nullable ConsumerMember known) {

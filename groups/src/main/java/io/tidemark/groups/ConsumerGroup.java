@@ -17,7 +17,6 @@ import io.tidemark.groups.Response.Left;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.Topics.Topic;
 import io.tidemark.groups.assign.Assignor;
-import io.tidemark.groups.shell.ShardWriter.Entry;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -104,7 +103,8 @@ final class ConsumerGroup extends Group {
         checkId("rack id", request.rackId());
         ConsumerMember known = stored.consumerMembers().get(request.member().memberId());
         Refusal.unless(
-                (known == null || !known.isGuest()) && !guests.isPending(request.member().memberId()),
+                (known == null || !known.isGuest())
+                        && !guests.isPending(request.member().memberId()),
                 GroupError.INVALID_REQUEST,
                 "the member id is that of a member with group.protocol=classic");
         Refusal.unless(

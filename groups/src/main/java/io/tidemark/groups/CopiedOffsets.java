@@ -84,8 +84,12 @@ final class CopiedOffsets {
 
     /** The source has a queue where a consumer group is here, or the reverse. Only a group with nothing of its own gives way. */
     private GroupCopy.Result copyOtherType(StoredGroup stored, GroupCopy copy) {
-        if (stored.hasShares() || !stored.pending().isEmpty() || stored.copiedBy(copy.link()).size() < stored.offsets().size()) {
-            return store(stored, copy, List.of()) ? new GroupCopy.Stored(copy.offsets().size(), 0) : UNFINISHED;
+        if (stored.hasShares()
+                || !stored.pending().isEmpty()
+                || stored.copiedBy(copy.link()).size() < stored.offsets().size()) {
+            return store(stored, copy, List.of())
+                    ? new GroupCopy.Stored(copy.offsets().size(), 0)
+                    : UNFINISHED;
         }
         List<RecordKey> keys = new ArrayList<>(stored.snapshot().keySet());
         // The head goes last, since it says what the offsets are.
@@ -123,9 +127,7 @@ final class CopiedOffsets {
                 records.add(new GroupRecord(RecordKey.offset(stored.id, partition), null));
             }
         }
-        return store(stored, copy, records)
-                ? new GroupCopy.Stored(own, withoutMetadata)
-                : UNFINISHED;
+        return store(stored, copy, records) ? new GroupCopy.Stored(own, withoutMetadata) : UNFINISHED;
     }
 
     /** In place of an unknown start, one that skips nothing. */
@@ -134,7 +136,8 @@ final class CopiedOffsets {
             return position;
         }
         Offset old = group.offsets().get(partition);
-        return new Position(position.topicId(), old != null && old.topicId().equals(position.topicId()) ? old.offset() : 0, -1, "");
+        return new Position(
+                position.topicId(), old != null && old.topicId().equals(position.topicId()) ? old.offset() : 0, -1, "");
     }
 
     /** Null unless the link copies the offsets of that very topic. */
@@ -324,7 +327,9 @@ final class CopiedOffsets {
         List<Runnable> deletions = new ArrayList<>();
         for (Group group : groups) {
             StoredGroup stored = group.stored;
-            List<RecordKey> keys = group instanceof ShareGroup queue ? queue.states.keysIn(request.topics()) : ownKeys(stored, request.topics());
+            List<RecordKey> keys = group instanceof ShareGroup queue
+                    ? queue.states.keysIn(request.topics())
+                    : ownKeys(stored, request.topics());
             SortedSet<String> subscribed = group.subscribedTopics();
             if (subscribed == null ? !keys.isEmpty() : !Collections.disjoint(subscribed, request.topics())) {
                 reading.add(stored.id);
@@ -349,7 +354,9 @@ final class CopiedOffsets {
     private static Stream<String> topicsOf(StoredGroup group) {
         return Stream.concat(
                 group.offsets().keySet().stream().map(TopicPartition::topic),
-                group.hasShares() ? group.shares().states().values().stream().map(ShareRecords.Progress::topic) : Stream.empty());
+                group.hasShares()
+                        ? group.shares().states().values().stream().map(ShareRecords.Progress::topic)
+                        : Stream.empty());
     }
 
     private static List<RecordKey> ownKeys(StoredGroup group, SortedSet<String> topics) {

@@ -22,7 +22,19 @@ public sealed interface GroupEvent {
     }
 
     /** A request about one group. */
-    sealed interface GroupRequest extends Request permits Join, Sync, Heartbeat, Leave, ConsumerHeartbeat, CommitOffsets, CommitInTransaction, FetchOffsets, DeleteOffsets, Describe, Validation, ShareRequest {
+    sealed interface GroupRequest extends Request
+            permits Join,
+                    Sync,
+                    Heartbeat,
+                    Leave,
+                    ConsumerHeartbeat,
+                    CommitOffsets,
+                    CommitInTransaction,
+                    FetchOffsets,
+                    DeleteOffsets,
+                    Describe,
+                    Validation,
+                    ShareRequest {
         String group();
     }
 
@@ -64,15 +76,37 @@ public sealed interface GroupEvent {
                 List<Protocol> protocols,
                 boolean requiresMemberId,
                 boolean canSkipAssignment) {
-            this(token, group, member, client, sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, requiresMemberId, canSkipAssignment, true);
+            this(
+                    token,
+                    group,
+                    member,
+                    client,
+                    sessionTimeoutMs,
+                    rebalanceTimeoutMs,
+                    protocolType,
+                    protocols,
+                    requiresMemberId,
+                    canSkipAssignment,
+                    true);
         }
 
         /** From a sender that may describe only these topics. */
         public Join seeing(Predicate<String> isVisible) {
-            boolean seesAll = TopicSharing.union(protocols.stream().flatMap(each -> Stream.ofNullable(each.topics())))
-                    .stream()
-                    .allMatch(isVisible);
-            return new Join(token, group, member, client, sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, requiresMemberId, canSkipAssignment, seesAll);
+            boolean seesAll =
+                    TopicSharing.union(protocols.stream().flatMap(each -> Stream.ofNullable(each.topics()))).stream()
+                            .allMatch(isVisible);
+            return new Join(
+                    token,
+                    group,
+                    member,
+                    client,
+                    sessionTimeoutMs,
+                    rebalanceTimeoutMs,
+                    protocolType,
+                    protocols,
+                    requiresMemberId,
+                    canSkipAssignment,
+                    seesAll);
         }
     }
 

@@ -441,7 +441,8 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         }
 
         ConsumerMember with(SortedSet<PartitionId> nextTarget, Ownership next) {
-            return new ConsumerMember(client, instanceId, rackId, rebalanceTimeoutMs, subscription, nextTarget, next, guest);
+            return new ConsumerMember(
+                    client, instanceId, rackId, rebalanceTimeoutMs, subscription, nextTarget, next, guest);
         }
     }
 

@@ -39,7 +39,8 @@ final class GuestMembers {
         }
         Refusal.unless(
                 REPLACEABLE.contains(protocol.name())
-                        || !(subscription.get().hasUserData() || assignment.get().hasUserData()),
+                        || !(subscription.get().hasUserData()
+                                || assignment.get().hasUserData()),
                 error,
                 "a member with group.protocol=classic has a custom assignor with user data, so the group cannot mix"
                         + " protocols; stop all members to change it");

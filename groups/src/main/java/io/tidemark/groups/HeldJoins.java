@@ -73,7 +73,9 @@ final class HeldJoins {
 
     /** So do the members of a queue. */
     void check(ShareGroup queue, ShareRequest request) {
-        if (request instanceof ShareRequest.ShareHeartbeat heartbeat && heartbeat.epoch() == ShareGroup.JOIN && !isUnconcerned(queue)) {
+        if (request instanceof ShareRequest.ShareHeartbeat heartbeat
+                && heartbeat.epoch() == ShareGroup.JOIN
+                && !isUnconcerned(queue)) {
             refuseUntilMoved(queue, heartbeat.topics());
         }
     }

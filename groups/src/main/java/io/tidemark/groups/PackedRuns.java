@@ -16,7 +16,11 @@ public record PackedRuns(List<Label> labels, Bytes packed) {
     private static final int MAX_RUN_BYTES = 9 + 9 + 5 + 5;
 
     /** What many runs have in common. */
-    public record Label(int deliveries, Status status, String holder, @Nullable Dead dead) {
+    public record Label(
+            int deliveries,
+            Status status,
+            String holder,
+            @Nullable Dead dead) {
         public Label {
             require(deliveries >= 0 && (status == Status.DEAD) == (dead != null));
         }

@@ -40,10 +40,12 @@ record QueueCopies(StoredGroup queue, ShardContext shard) {
     private boolean adopt(TopicPartition name, Offset offset) {
         ShareStates states = new ShareStates(queue, shard);
         PartitionId partition = new PartitionId(offset.topicId(), name.partition());
-        SortedMap<PartitionId, Progress> below = queue.shares().states(offset.topicId()).headMap(partition);
+        SortedMap<PartitionId, Progress> below =
+                queue.shares().states(offset.topicId()).headMap(partition);
         // The start policy could skip the backlog of a partition whose offset was never copied.
         for (int hole = below.isEmpty() ? 0 : below.lastKey().partition() + 1; hole < name.partition(); hole++) {
-            if (!writeAll(states.startingAt(name.topic(), new PartitionId(offset.topicId(), hole), ShareState.LOG_START))) {
+            if (!writeAll(
+                    states.startingAt(name.topic(), new PartitionId(offset.topicId(), hole), ShareState.LOG_START))) {
                 return false;
             }
         }
@@ -55,7 +57,8 @@ record QueueCopies(StoredGroup queue, ShardContext shard) {
     /** The partitions in which the queue has read records that a reset of their mirror removes. */
     List<PartitionId> beyondResets() {
         return states().entrySet().stream()
-                .filter(each -> each.getValue().next() > shard.topics.resetOf(each.getValue().topic(), each.getKey()))
+                .filter(each -> each.getValue().next()
+                        > shard.topics.resetOf(each.getValue().topic(), each.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param choices what the group's own settings say of its policy
  */
 public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choices) {
-    public static final QueueSettings DEFAULTS = new QueueSettings(new ConsumerTiming(45_000, 5_000), 200, Choices.ABSENT);
+    public static final QueueSettings DEFAULTS =
+            new QueueSettings(new ConsumerTiming(45_000, 5_000), 200, Choices.ABSENT);
 
     /**
      * The parts of a {@link SharePolicy}. Null means that the setting is absent, which changes nothing: a broker can run without the groups'
@@ -20,7 +21,12 @@ public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choic
      * @param principal who last named the topic, or enabled copies of records
      */
     public record Choices(
-            @Nullable String start, @Nullable String topic, @Nullable String principal, @Nullable Boolean copiesRecord, @Nullable Boolean readsCommitted, @Nullable Integer deliveryLimit) {
+            @Nullable String start,
+            @Nullable String topic,
+            @Nullable String principal,
+            @Nullable Boolean copiesRecord,
+            @Nullable Boolean readsCommitted,
+            @Nullable Integer deliveryLimit) {
         public static final Choices ABSENT = new Choices(null, null, null, null, null, null);
 
         SharePolicy appliedTo(SharePolicy stored) {
@@ -29,7 +35,9 @@ public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choic
                     Objects.requireNonNullElse(topic, old.topic()),
                     Objects.requireNonNullElse(principal, old.principal()),
                     Objects.requireNonNullElse(copiesRecord, old.copiesRecord()));
-            return new SharePolicy(Objects.requireNonNullElse(start, stored.start()), next.topic().isEmpty() ? null : next,
+            return new SharePolicy(
+                    Objects.requireNonNullElse(start, stored.start()),
+                    next.topic().isEmpty() ? null : next,
                     Objects.requireNonNullElse(readsCommitted, stored.readsCommitted()),
                     Objects.requireNonNullElse(deliveryLimit, stored.deliveryLimit()));
         }

@@ -13,7 +13,24 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a request. Any request can get {@link Failed}. */
-public sealed interface Response permits Response.Failed, Response.Done, Response.Located, Response.MemberIdRequired, Response.Joined, Response.Synced, Response.Left, Response.Assigned, Response.PartitionResults, Response.Fetched, Response.ClassicDescription, Response.ConsumerDescription, Response.Listed, Response.Deleted, Response.Copied, Response.Forgotten, ShareResponse {
+public sealed interface Response
+        permits Response.Failed,
+                Response.Done,
+                Response.Located,
+                Response.MemberIdRequired,
+                Response.Joined,
+                Response.Synced,
+                Response.Left,
+                Response.Assigned,
+                Response.PartitionResults,
+                Response.Fetched,
+                Response.ClassicDescription,
+                Response.ConsumerDescription,
+                Response.Listed,
+                Response.Deleted,
+                Response.Copied,
+                Response.Forgotten,
+                ShareResponse {
     /** The whole request was refused. The message contains no text of the client. */
     record Failed(GroupError error, String message) implements Response {}
 

@@ -40,10 +40,13 @@ record SavedState(Progress progress, @Nullable Base base) {
                     ? new Delta(0, Bytes.EMPTY, 0, all)
                     : new Delta(id, Bytes.EMPTY, 0, PackedRuns.of(List.of()));
         }
-        long start = runs.isEmpty() ? state.next() : Math.min(state.next(), runs.get(0).first());
+        long start = runs.isEmpty()
+                ? state.next()
+                : Math.min(state.next(), runs.get(0).first());
         boolean needsLeader = runs.stream().anyMatch(run -> run.status() == Status.DEAD || run.delayMs() > 0);
         return new SavedState(
-                new Progress(topic, fence, start, state.next(), delta, state.epochs(), state.givenUp(), needsLeader), base);
+                new Progress(topic, fence, start, state.next(), delta, state.epochs(), state.givenUp(), needsLeader),
+                base);
     }
 
     /** Null if they differ too much. */
@@ -75,7 +78,9 @@ record SavedState(Progress progress, @Nullable Base base) {
         for (Run run : runs) {
             index = find(before, index, run);
             int elapsedMs = before.get(index).delayMs() - run.delayMs();
-            if (run.delayMs() > 0 && elapsedMs >= 0 && later(before.get(index), elapsedMs).equals(run)) {
+            if (run.delayMs() > 0
+                    && elapsedMs >= 0
+                    && later(before.get(index), elapsedMs).equals(run)) {
                 return elapsedMs;
             }
         }

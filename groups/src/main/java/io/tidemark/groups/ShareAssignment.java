@@ -28,7 +28,10 @@ final class ShareAssignment {
         this.topics = topics;
         members.forEach((id, member) -> {
             if (!member.isNative()) {
-                member.topics().forEach(name -> subscribers.computeIfAbsent(name, first -> new ArrayList<>()).add(id));
+                member.topics()
+                        .forEach(name -> subscribers
+                                .computeIfAbsent(name, first -> new ArrayList<>())
+                                .add(id));
             }
         });
     }

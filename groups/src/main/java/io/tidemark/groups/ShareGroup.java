@@ -47,7 +47,8 @@ final class ShareGroup extends Group {
         Refusal.unless(
                 missing.shard.topics.format() >= StorageFormat.QUEUES,
                 GroupError.UNSUPPORTED_VERSION,
-                "queues (share groups) need storage format " + StorageFormat.QUEUES + "; run: tidemark cluster upgrade-format");
+                "queues (share groups) need storage format " + StorageFormat.QUEUES
+                        + "; run: tidemark cluster upgrade-format");
         missing.shard.memory.checkNewQueue();
         return new ShareGroup(missing.stored, missing.shard);
     }
@@ -59,7 +60,9 @@ final class ShareGroup extends Group {
     /** Refuses a name that another type of group has, even an empty one, or one that a link has only copied. */
     static void checkUnused(StoredGroup group) {
         Refusal.unless(
-                group.head() == null && group.pending().isEmpty() && group.offsets().isEmpty(),
+                group.head() == null
+                        && group.pending().isEmpty()
+                        && group.offsets().isEmpty(),
                 GroupError.GROUP_ID_NOT_FOUND,
                 "the group is a consumer group, not a queue (a share group)");
     }
@@ -189,7 +192,8 @@ final class ShareGroup extends Group {
         List<GroupRecord> records = new ArrayList<>();
         if (rebalances) {
             boolean isNativeFirst = head.epoch() == 0 ? member.isNative() : head.isNativeFirst();
-            records.add(headRecord(new ShareHead(head.epoch() + 1, hash, head.chosen(), isNativeFirst, GroupRecord.NOT_EMPTY)));
+            records.add(headRecord(
+                    new ShareHead(head.epoch() + 1, hash, head.chosen(), isNativeFirst, GroupRecord.NOT_EMPTY)));
         }
         if (!member.equals(old)) {
             records.add(memberRecord(id, member));
@@ -206,7 +210,8 @@ final class ShareGroup extends Group {
         shard.write(stored, memberRecord(id, null));
         shard.write(
                 stored,
-                headRecord(new ShareHead(head.epoch() + 1, head.topicsHash(), head.chosen(), head.isNativeFirst(), emptySinceMs)));
+                headRecord(new ShareHead(
+                        head.epoch() + 1, head.topicsHash(), head.chosen(), head.isNativeFirst(), emptySinceMs)));
         shard.rebalances += members().isEmpty() ? 0 : 1;
         checkedTopicsVersion = -1;
         cancel(Timers.Kind.SESSION, id);
@@ -234,7 +239,11 @@ final class ShareGroup extends Group {
         ShareHead head = head();
         SharePolicy chosen = head.chosen();
         return chosen.start().isEmpty()
-                ? new SharePolicy(head.isNativeFirst() ? EARLIEST : LATEST, chosen.deadLetters(), chosen.readsCommitted(), chosen.deliveryLimit())
+                ? new SharePolicy(
+                        head.isNativeFirst() ? EARLIEST : LATEST,
+                        chosen.deadLetters(),
+                        chosen.readsCommitted(),
+                        chosen.deliveryLimit())
                 : chosen;
     }
 
@@ -312,10 +321,15 @@ final class ShareGroup extends Group {
     Response describe() {
         ShareAssignment assignment = new ShareAssignment(members(), shard.topics);
         SortedMap<String, ShareResponse.Member> described = new TreeMap<>();
-        members().forEach((id, member) -> described.put(
-                id,
-                new ShareResponse.Member(
-                        member.client(), member.rackId(), stored.epoch(), member.topics(), assignment.of(id, member))));
+        members()
+                .forEach((id, member) -> described.put(
+                        id,
+                        new ShareResponse.Member(
+                                member.client(),
+                                member.rackId(),
+                                stored.epoch(),
+                                member.topics(),
+                                assignment.of(id, member))));
         return new ShareResponse.ShareDescription(state(), stored.epoch(), described);
     }
 }

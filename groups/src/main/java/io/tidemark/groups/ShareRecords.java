@@ -18,7 +18,10 @@ public final class ShareRecords {
             implements ShareValue {
         @Override
         public long size() {
-            return 16 + client.size() + GroupRecord.sizeOf(rackId) + topics.stream().mapToLong(GroupRecord::sizeOf).sum();
+            return 16
+                    + client.size()
+                    + GroupRecord.sizeOf(rackId)
+                    + topics.stream().mapToLong(GroupRecord::sizeOf).sum();
         }
     }
 

@@ -53,7 +53,8 @@ final class ShareStates {
      * topic's last partition comes first, so a partition above the last stored one was added later, and none of its records may be skipped.
      */
     List<GroupRecord> starts(Collection<String> topics) {
-        long ofAdded = shard.rules.keeps(SafetyRule.ADDED_PARTITION_FROM_START) ? ShareState.LOG_START : ShareState.UNSET;
+        long ofAdded =
+                shard.rules.keeps(SafetyRule.ADDED_PARTITION_FROM_START) ? ShareState.LOG_START : ShareState.UNSET;
         List<GroupRecord> records = new ArrayList<>();
         for (String name : topics) {
             Topic topic = shard.topics.byName().get(name);
@@ -61,7 +62,8 @@ final class ShareStates {
                 continue;
             }
             SortedMap<PartitionId, Progress> known = stored.shares().states(topic.id());
-            int count = known.isEmpty() ? topic.partitionCount() : known.lastKey().partition() + 1;
+            int count =
+                    known.isEmpty() ? topic.partitionCount() : known.lastKey().partition() + 1;
             IntStream.range(0, count)
                     .mapToObj(i -> new PartitionId(topic.id(), count - 1 - i))
                     .filter(partition -> !known.containsKey(partition))
@@ -125,12 +127,17 @@ final class ShareStates {
         if (old == null || !shard.writeWhatFits(stored, List.of(new GroupRecord(key, old.with(fence))))) {
             return new Failed(GroupError.COORDINATOR_LOAD_IN_PROGRESS, "the queue does not have the partition yet");
         }
-        return new ShareResponse.Claimed(fence.claim(), saved(partition, old).unpack(), policy.get(), shard.memory.isLow());
+        return new ShareResponse.Claimed(
+                fence.claim(), saved(partition, old).unpack(), policy.get(), shard.memory.isLow());
     }
 
     /** A counter would repeat after a deletion of the queue, and admit a leader of the deleted one. */
     private long newClaim() {
-        long claim = shard.now.memberIds().get().chars().asLongStream()
+        long claim = shard.now
+                .memberIds()
+                .get()
+                .chars()
+                .asLongStream()
                 .reduce(0, (hash, next) -> Long.rotateLeft((hash ^ next) * 0x9E3779B97F4A7C15L, 31));
         return claim == 0 ? 1 : claim;
     }
@@ -168,10 +175,12 @@ final class ShareStates {
     private void write(Save request, String topic, Fence fence) {
         PartitionId partition = request.partition();
         Base base = base(partition);
-        List<GroupRecord> records = SavedState.of(topic, fence, request.state(), base).records(stored.id, partition, base);
+        List<GroupRecord> records =
+                SavedState.of(topic, fence, request.state(), base).records(stored.id, partition, base);
         if (!shard.fits(records)) {
             // Clients choose their ids, and must not be able to stop the saves. Holders only spare some repeats.
-            records = SavedState.of(topic, fence, withoutHolders(request.state()), null).records(stored.id, partition, base);
+            records = SavedState.of(topic, fence, withoutHolders(request.state()), null)
+                    .records(stored.id, partition, base);
         }
         Refusal.unless(
                 shard.fits(records),
@@ -182,7 +191,8 @@ final class ShareStates {
 
     private static ShareState withoutHolders(ShareState state) {
         List<Run> runs = state.runs().stream()
-                .map(run -> new Run(run.first(), run.last(), run.deliveries(), run.status(), run.delayMs(), "", run.dead()))
+                .map(run ->
+                        new Run(run.first(), run.last(), run.deliveries(), run.status(), run.delayMs(), "", run.dead()))
                 .toList();
         return new ShareState(state.next(), runs, state.epochs(), state.givenUp());
     }
@@ -242,10 +252,15 @@ final class ShareStates {
     /** Returns false if the batch filled up first. */
     boolean deleteGone() {
         Map<TopicId, Boolean> isGone = new HashMap<>();
-        stored.shares().states().forEach((partition, state) -> isGone.computeIfAbsent(
-                partition.topic(), id -> !isCurrent(state.topic(), partition) && shard.topics.isGone().test(id)));
+        stored.shares()
+                .states()
+                .forEach((partition, state) -> isGone.computeIfAbsent(
+                        partition.topic(),
+                        id -> !isCurrent(state.topic(), partition)
+                                && shard.topics.isGone().test(id)));
         List<RecordKey> keys = keysOf(id -> isGone.computeIfAbsent(id, shard.topics.isGone()::test));
-        return shard.writeWhatFits(stored, keys.stream().map(key -> new GroupRecord(key, null)).toList());
+        return shard.writeWhatFits(
+                stored, keys.stream().map(key -> new GroupRecord(key, null)).toList());
     }
 
     /** Bases come last, so that a deletion in several batches leaves no state without its base. */
@@ -265,7 +280,9 @@ final class ShareStates {
         SortedMap<TopicPartition, T> states = new TreeMap<>();
         stored.shares().states().forEach((partition, state) -> {
             if (isCurrent(state.topic(), partition)) {
-                states.put(new TopicPartition(state.topic(), partition.partition()), form.apply(saved(partition, state).unpack()));
+                states.put(
+                        new TopicPartition(state.topic(), partition.partition()),
+                        form.apply(saved(partition, state).unpack()));
             }
         });
         return states;
@@ -287,7 +304,8 @@ final class ShareStates {
         stored.shares().states().forEach((partition, state) -> {
             if (state.needsLeader() && isCurrent(state.topic(), partition)) {
                 Fence fence = state.fence();
-                found.add(new ShareResponse.Unattended(stored.id, partition, fence.claim() == 0 ? -1 : fence.leaderEpoch()));
+                found.add(new ShareResponse.Unattended(
+                        stored.id, partition, fence.claim() == 0 ? -1 : fence.leaderEpoch()));
             }
         });
         return found;

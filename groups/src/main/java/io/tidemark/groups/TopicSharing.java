@@ -143,10 +143,11 @@ final class TopicSharing {
             return member.withProtocols(linked(member.protocols(), group));
         } else if (value instanceof ConsumerMember member) {
             Subscription old = member.subscription();
-            return member.withProtocols(linked(member.protocols(), group)).with(new Subscription(
-                    linked(old.topics(), group),
-                    old.pattern().withTopics(linked(old.pattern().topics(), group)),
-                    old.assignor()));
+            return member.withProtocols(linked(member.protocols(), group))
+                    .with(new Subscription(
+                            linked(old.topics(), group),
+                            old.pattern().withTopics(linked(old.pattern().topics(), group)),
+                            old.assignor()));
         }
         return value;
     }

@@ -1,7 +1,7 @@
 package io.tidemark.groups;
 
-import io.tidemark.model.StorageFormat;
 import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;

@@ -19,6 +19,7 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Test
     void shouldDecideWithoutDoing() {
-        checkDeciders(JavaClass.Predicates.resideInAnyPackage("io.tidemark.groups", "io.tidemark.groups.assign", "io.tidemark.groups.share"));
+        checkDeciders(JavaClass.Predicates.resideInAnyPackage(
+                "io.tidemark.groups", "io.tidemark.groups.assign", "io.tidemark.groups.share"));
     }
 }

@@ -56,7 +56,17 @@ final class ClassicClient {
 
     Join request(long token, Bytes metadata, boolean requiresId) {
         List<Protocol> protocols = List.of(new Protocol(assignor, metadata, new TreeSet<>(List.of(topic))));
-        return new Join(token, TestShard.GROUP, identity(), TestShard.CLIENT, TestShard.SESSION, TestShard.REBALANCE, "consumer", protocols, requiresId, true);
+        return new Join(
+                token,
+                TestShard.GROUP,
+                identity(),
+                TestShard.CLIENT,
+                TestShard.SESSION,
+                TestShard.REBALANCE,
+                "consumer",
+                protocols,
+                requiresId,
+                true);
     }
 
     /** Null if the response is deferred. */
@@ -76,7 +86,8 @@ final class ClassicClient {
     }
 
     Response sync(Map<String, Bytes> assignments) {
-        return shard.send(token -> new Sync(token, TestShard.GROUP, identity(), generation, "consumer", assignor, new TreeMap<>(assignments)));
+        return shard.send(token -> new Sync(
+                token, TestShard.GROUP, identity(), generation, "consumer", assignor, new TreeMap<>(assignments)));
     }
 
     Bytes sync() {

@@ -166,7 +166,8 @@ final class ConversionTest {
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void shouldFollowThePolicy(boolean toConsumer, boolean toClassic) {
-        GroupSettings settings = TestShard.settings(9, group -> new ConsumerTiming(TestShard.SESSION, 1_000), new Migration(toConsumer, toClassic));
+        GroupSettings settings = TestShard.settings(
+                9, group -> new ConsumerTiming(TestShard.SESSION, 1_000), new Migration(toConsumer, toClassic));
         use(settings);
         startClassic(0);
         assertThat(error(join(id("z")))).isEqualTo(toConsumer ? NONE : GROUP_ID_NOT_FOUND);
@@ -251,7 +252,8 @@ final class ConversionTest {
         assertThat(classic().members().get(old.id).assignment()).isEqualTo(assignment(0, 1, 2, 3));
     }
 
-    // KAFKA-20272, KAFKA-20273. Java's consumer would reject an assignment with the old topic, and join again without end.
+    // KAFKA-20272, KAFKA-20273. Java's consumer would reject an assignment with the old topic, and join again without
+    // end.
     @Test
     void shouldAssignNoOldTopicToAGuestThatSubscribesAnewWhileItRevokes() {
         startClassic(0, 1, 2, 3);
@@ -273,7 +275,9 @@ final class ConversionTest {
                 .filter(size -> size != endOfVersion0)
                 .forEach(size -> bad.add(new Bytes(Arrays.copyOf(whole, size))));
         IntStream.of(2, 14, 19, 31)
-                .forEach(at -> bad.add(new Bytes(ByteBuffer.wrap(whole.clone()).putInt(at, Integer.MAX_VALUE).array())));
+                .forEach(at -> bad.add(new Bytes(ByteBuffer.wrap(whole.clone())
+                        .putInt(at, Integer.MAX_VALUE)
+                        .array())));
 
         for (Bytes metadata : bad) {
             assertRefused(shard.send(t -> old.request(t, metadata, false)), INCONSISTENT_GROUP_PROTOCOL, "malformed");
@@ -318,7 +322,8 @@ final class ConversionTest {
         for (int partition = 0; partition < 3; partition++) {
             GroupError expected = partition == 0 ? NONE : ILLEGAL_GENERATION;
             assertThat(commitInTransaction(earlier, partition)).isEqualTo(expected);
-            assertThat(shard.commit(GROUP, old.identity(), earlier, partition, 1)).isEqualTo(expected);
+            assertThat(shard.commit(GROUP, old.identity(), earlier, partition, 1))
+                    .isEqualTo(expected);
         }
         assertThat(commitInTransaction(old.generation, 2)).isEqualTo(NONE);
         assertThat(commitInTransaction(old.generation + 1, 2)).isEqualTo(ILLEGAL_GENERATION);
@@ -382,7 +387,8 @@ final class ConversionTest {
     void shouldAssignAGuestNoTopicThatItMayNotDescribe() {
         join(id("z"));
 
-        Response response = shard.send(t -> old.request(t, old.subscription(), false).seeing("other"::equals));
+        Response response =
+                shard.send(t -> old.request(t, old.subscription(), false).seeing("other"::equals));
 
         assertRefused(response, GroupError.TOPIC_AUTHORIZATION_FAILED, "may not describe");
     }
@@ -429,7 +435,8 @@ final class ConversionTest {
 
     /** Claims no partition. */
     private Assigned beat(Assigned member) {
-        return (Assigned) shard.send(t -> TestShard.heartbeatRequest(t, GROUP, id(member.memberId()), member.epoch(), orders()));
+        return (Assigned)
+                shard.send(t -> TestShard.heartbeatRequest(t, GROUP, id(member.memberId()), member.epoch(), orders()));
     }
 
     private void leave(Identity who) {
@@ -438,7 +445,8 @@ final class ConversionTest {
 
     private GroupError commitInTransaction(int generation, int partition) {
         var offsets = new TreeMap<>(Map.of(new TopicPartition("orders", partition), new Commit(1, 0, "", null)));
-        return error(shard.send(t -> new CommitInTransaction(new CommitOffsets(t, GROUP, old.identity(), generation, offsets), 7, 1)));
+        return error(shard.send(
+                t -> new CommitInTransaction(new CommitOffsets(t, GROUP, old.identity(), generation, offsets), 7, 1)));
     }
 
     private void assertRefused(Response response, GroupError error, String words) {

@@ -50,7 +50,10 @@ final class QueueCopiesTest {
     private void change(Mirror orders) {
         shard.changeTopics(new Topics(
                 new TreeMap<>(Map.of(
-                        "orders", new Topics.Topic(ORDERS, partitions, orders), "other", new Topics.Topic(new TopicId(2, 2), 1, COPYING))),
+                        "orders",
+                        new Topics.Topic(ORDERS, partitions, orders),
+                        "other",
+                        new Topics.Topic(new TopicId(2, 2), 1, COPYING))),
                 id -> true,
                 new Links(new TreeMap<>(Map.of(LINK, new Links.Scope(group -> true, topic -> true))), ++version),
                 format));
@@ -71,7 +74,8 @@ final class QueueCopiesTest {
             positions.put(new TopicPartition("orders", i), new Position(ORDERS, offsets[i], -1, ""));
         }
         positions.values().removeIf(position -> position.offset() == ABSENT);
-        return shard.send(t -> new GroupEvent.CopyOffsets(t, new GroupCopy(LINK, GROUP, positions, new TreeSet<>(), intent, isQueue)));
+        return shard.send(t ->
+                new GroupEvent.CopyOffsets(t, new GroupCopy(LINK, GROUP, positions, new TreeSet<>(), intent, isQueue)));
     }
 
     private static SortedSet<String> names(String... names) {
@@ -79,11 +83,13 @@ final class QueueCopiesTest {
     }
 
     private GroupError heartbeat(int epoch) {
-        return error(shard.send(t -> new ShareRequest.ShareHeartbeat(t, GROUP, "m", epoch, TestShard.CLIENT, null, names("orders"), false)));
+        return error(shard.send(t ->
+                new ShareRequest.ShareHeartbeat(t, GROUP, "m", epoch, TestShard.CLIENT, null, names("orders"), false)));
     }
 
     private GroupError seek(long offset) {
-        return error(shard.send(t -> new ShareRequest.Seek(t, GROUP, new TreeMap<>(Map.of(new TopicPartition("orders", 0), offset)))));
+        return error(shard.send(t ->
+                new ShareRequest.Seek(t, GROUP, new TreeMap<>(Map.of(new TopicPartition("orders", 0), offset)))));
     }
 
     private List<Long> starts() {

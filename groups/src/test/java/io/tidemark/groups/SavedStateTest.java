@@ -36,7 +36,8 @@ final class SavedStateTest {
     static ShareState scattered(int nowMs) {
         int first = nowMs / 100;
         List<Run> runs = IntStream.range(first, first + 1_500)
-                .mapToObj(i -> new Run(1_000L * i, 1_000L * i, 1 + i % 3, Status.AVAILABLE, 100 * (i + 1) - nowMs, "", null))
+                .mapToObj(i ->
+                        new Run(1_000L * i, 1_000L * i, 1 + i % 3, Status.AVAILABLE, 100 * (i + 1) - nowMs, "", null))
                 .toList();
         return new ShareState(1_000L * (first + 1_500), runs, List.of(new EpochStart(0, 0)), 0);
     }
@@ -65,7 +66,8 @@ final class SavedStateTest {
     @Test
     void shouldNotRepeatTheRunsThatOnlyWait() {
         int first = save(scattered(0));
-        int later = IntStream.rangeClosed(1, 400).map(i -> save(scattered(100 * i))).sum() / 400;
+        int later =
+                IntStream.rangeClosed(1, 400).map(i -> save(scattered(100 * i))).sum() / 400;
 
         System.out.println("SavedStateTest: 1,500 runs take " + first + " bytes, and a later save " + later);
         assertThat(first).isLessThan(9_200);
@@ -81,10 +83,18 @@ final class SavedStateTest {
         for (int step = 0; step < 500; step++) {
             int elapsedMs = random.nextInt(50);
             runs.replaceAll((first, run) -> new Run(
-                    first, run.last(), run.deliveries(), run.status(), Math.max(0, run.delayMs() - elapsedMs), run.holder(), run.dead()));
+                    first,
+                    run.last(),
+                    run.deliveries(),
+                    run.status(),
+                    Math.max(0, run.delayMs() - elapsedMs),
+                    run.holder(),
+                    run.dead()));
             int odds = step % 50 == 0 ? 2 : 100;
             runs.values().removeIf(run -> random.nextInt(odds) == 0);
-            Stream.generate(() -> randomRun(random)).limit(random.nextInt(20)).forEach(run -> runs.put(run.first(), run));
+            Stream.generate(() -> randomRun(random))
+                    .limit(random.nextInt(20))
+                    .forEach(run -> runs.put(run.first(), run));
             ShareState state = new ShareState(Long.MAX_VALUE, List.copyOf(runs.values()), List.of(), step);
 
             save(state);
@@ -94,7 +104,8 @@ final class SavedStateTest {
     private static Run randomRun(Random random) {
         long first = (long) random.nextInt(500) << (random.nextBoolean() ? 4 : 53);
         Status status = Status.values()[random.nextInt(3)];
-        var dead = new ShareState.Dead(ShareState.Cause.values()[random.nextInt(2)], new DeadLetters("dlq.a", "", false));
+        var dead =
+                new ShareState.Dead(ShareState.Cause.values()[random.nextInt(2)], new DeadLetters("dlq.a", "", false));
         return new Run(
                 first,
                 first + random.nextInt(16),
@@ -108,7 +119,8 @@ final class SavedStateTest {
     @Test
     void shouldSkipNoRecordIfTheBaseIsLost() {
         save(scattered(0));
-        Progress progress = SavedState.of("orders", new Fence(0, 5, 1), scattered(700), null).progress();
+        Progress progress = SavedState.of("orders", new Fence(0, 5, 1), scattered(700), null)
+                .progress();
         ShareState rewound = new ShareState(7_000, List.of(), List.of(new EpochStart(0, 0)), 0);
 
         assertThat(new SavedState(progress, null).unpack()).isEqualTo(rewound);
@@ -131,7 +143,8 @@ final class SavedStateTest {
         List<PackedRuns.Label> labels = List.of(new PackedRuns.Label(1, Status.HELD, "", null));
         ByteBuffer key = RecordCodec.encode(RecordKey.shareBase("g", PARTITION));
         for (String hex : List.of("", "000000", "00000100", "00000001", "ffffffffffffffff7f010000", "ff".repeat(12))) {
-            ByteBuffer value = RecordCodec.encode(new Base(1, new PackedRuns(labels, new Bytes(HexFormat.of().parseHex(hex)))));
+            ByteBuffer value = RecordCodec.encode(
+                    new Base(1, new PackedRuns(labels, new Bytes(HexFormat.of().parseHex(hex)))));
 
             assertThatThrownBy(() -> RecordCodec.decode(key, value), hex).isInstanceOf(IllegalArgumentException.class);
         }

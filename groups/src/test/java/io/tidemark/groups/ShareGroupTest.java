@@ -46,7 +46,8 @@ final class ShareGroupTest {
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final TopicPartition NAMED = new TopicPartition("orders", 0);
     private static final DeadLetters TARGET = new DeadLetters("dlq.orders", "ann", true);
-    private static final Run DEAD = new Run(7, 8, 5, Status.DEAD, 0, "", new ShareState.Dead(ShareState.Cause.REJECTED, TARGET));
+    private static final Run DEAD =
+            new Run(7, 8, 5, Status.DEAD, 0, "", new ShareState.Dead(ShareState.Cause.REJECTED, TARGET));
     private static final ShareState BUSY = new ShareState(
             20, List.of(new Run(3, 4, 1, Status.HELD, 0, "a", null), DEAD), List.of(new EpochStart(2, 0)), 2);
     private static final ConsumerTiming TIMING = new ConsumerTiming(SESSION, 1_000);
@@ -59,7 +60,8 @@ final class ShareGroupTest {
     }
 
     private Response join(String group, String id, boolean isNative) {
-        return shard.send(t -> new ShareHeartbeat(t, group, id, 0, CLIENT, "rack", new TreeSet<>(List.of("orders")), isNative));
+        return shard.send(
+                t -> new ShareHeartbeat(t, group, id, 0, CLIENT, "rack", new TreeSet<>(List.of("orders")), isNative));
     }
 
     private Assigned join(String id) {
@@ -96,7 +98,9 @@ final class ShareGroupTest {
 
     private List<SortedSet<PartitionId>> assignments() {
         return ((ShareResponse.ShareDescription) shard.describe(GROUP))
-                .members().values().stream().map(ShareResponse.Member::assignment).toList();
+                .members().values().stream()
+                        .map(ShareResponse.Member::assignment)
+                        .toList();
     }
 
     /** Through the encoded records. */
@@ -194,7 +198,8 @@ final class ShareGroupTest {
         assertThat(claim(FIRST, 2)).isEqualTo(new Fenced());
         assertThat(claim(new PartitionId(new TopicId(2, 2), 0), 3)).isEqualTo(new Fenced());
         assertThat(claim().state()).isEqualTo(BUSY);
-        assertThat(shard.shard.summaries().get(GROUP).queue()).containsEntry(NAMED, new ShareTotals(3, 20, 4, 2, 0, 2, 2));
+        assertThat(shard.shard.summaries().get(GROUP).queue())
+                .containsEntry(NAMED, new ShareTotals(3, 20, 4, 2, 0, 2, 2));
     }
 
     /** KAFKA-20742. */
@@ -248,8 +253,8 @@ final class ShareGroupTest {
         save(before, 1, SavedStateTest.scattered(0));
 
         assertThat(shard.send(t -> new DeleteStates(t, GROUP, new TreeSet<>(List.of("orders", "other")))))
-                .isEqualTo(new ShareResponse.TopicResults(
-                        new TreeMap<>(Map.of("orders", GroupError.NONE, "other", GroupError.UNKNOWN_TOPIC_OR_PARTITION))));
+                .isEqualTo(new ShareResponse.TopicResults(new TreeMap<>(
+                        Map.of("orders", GroupError.NONE, "other", GroupError.UNKNOWN_TOPIC_OR_PARTITION))));
         assertThat(shard.log).containsOnlyKeys(RecordKey.head(GROUP));
 
         shard.send(t -> seek(t, 5));
@@ -321,7 +326,8 @@ final class ShareGroupTest {
 
         shard.heapBytesElsewhere = 1 << 20;
 
-        assertThat(save(claim(), 1, SavedStateTest.scattered(0))).isEqualTo(new Saved(new SharePolicy("latest", null), true));
+        assertThat(save(claim(), 1, SavedStateTest.scattered(0)))
+                .isEqualTo(new Saved(new SharePolicy("latest", null), true));
         failOver();
         assertThat(claim().state()).isEqualTo(SavedStateTest.scattered(0));
     }

@@ -90,7 +90,10 @@ final class TestShard {
     }
 
     private static GroupSettings settings(
-            int maxMembers, Function<String, ConsumerTiming> timing, Function<String, QueueSettings> queues, Migration migration) {
+            int maxMembers,
+            Function<String, ConsumerTiming> timing,
+            Function<String, QueueSettings> queues,
+            Migration migration) {
         return new GroupSettings(
                 1_000,
                 60_000,

@@ -120,13 +120,17 @@ final class GuardedRequests {
 
     private static ApiMessage queue(ApiKeys api) {
         return switch (api) {
-            case SHARE_GROUP_HEARTBEAT -> new ShareGroupHeartbeatRequestData().setGroupId(TOPIC).setMemberId("m");
+            case SHARE_GROUP_HEARTBEAT ->
+                new ShareGroupHeartbeatRequestData().setGroupId(TOPIC).setMemberId("m");
             case SHARE_GROUP_DESCRIBE -> new ShareGroupDescribeRequestData().setGroupIds(List.of(TOPIC));
             case SHARE_FETCH -> new ShareFetchRequestData().setGroupId(TOPIC).setMemberId("m");
-            case SHARE_ACKNOWLEDGE -> new ShareAcknowledgeRequestData().setGroupId(TOPIC).setMemberId("m");
+            case SHARE_ACKNOWLEDGE ->
+                new ShareAcknowledgeRequestData().setGroupId(TOPIC).setMemberId("m");
             case DESCRIBE_SHARE_GROUP_OFFSETS ->
                 new DescribeShareGroupOffsetsRequestData()
-                        .setGroups(List.of(new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup().setGroupId(TOPIC)));
+                        .setGroups(
+                                List.of(new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
+                                        .setGroupId(TOPIC)));
             case ALTER_SHARE_GROUP_OFFSETS -> new AlterShareGroupOffsetsRequestData().setGroupId(TOPIC);
             case DELETE_SHARE_GROUP_OFFSETS -> new DeleteShareGroupOffsetsRequestData().setGroupId(TOPIC);
             default -> transaction(api);

@@ -50,7 +50,9 @@ final class JavaQueue implements AutoCloseable {
 
     void set(String key, String value) throws Exception {
         var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), List.of(change))).all().get();
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), List.of(change)))
+                .all()
+                .get();
     }
 
     /** Writes the next numbers, as one batch. */
@@ -87,7 +89,9 @@ final class JavaQueue implements AutoCloseable {
 
     /** Takes and acknowledges until it has had so many deliveries, and returns them. Each commit must succeed. */
     static List<ConsumerRecord<String, String>> work(
-            KafkaShareConsumer<String, String> member, int deliveries, Function<ConsumerRecord<String, String>, AcknowledgeType> verdict) {
+            KafkaShareConsumer<String, String> member,
+            int deliveries,
+            Function<ConsumerRecord<String, String>, AcknowledgeType> verdict) {
         List<ConsumerRecord<String, String>> all = new ArrayList<>();
         while (all.size() < deliveries) {
             for (ConsumerRecord<String, String> record : take(member)) {
@@ -105,7 +109,9 @@ final class JavaQueue implements AutoCloseable {
     }
 
     static List<String> counted(List<ConsumerRecord<String, String>> records) {
-        return records.stream().map(each -> each.value() + "#" + each.deliveryCount().orElseThrow()).toList();
+        return records.stream()
+                .map(each -> each.value() + "#" + each.deliveryCount().orElseThrow())
+                .toList();
     }
 
     void awaitFinished() {
@@ -113,11 +119,14 @@ final class JavaQueue implements AutoCloseable {
     }
 
     boolean isFinished() throws Exception {
-        Collection<SharePartitionOffsetInfo> partitions = admin.listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()))
-                    .partitionsToOffsetInfo(name)
-                    .get()
-                    .values();
-            return !partitions.isEmpty() && partitions.stream().allMatch(each -> each != null && each.lag().equals(Optional.of(0L)));
+        Collection<SharePartitionOffsetInfo> partitions = admin.listShareGroupOffsets(
+                        Map.of(name, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(name)
+                .get()
+                .values();
+        return !partitions.isEmpty()
+                && partitions.stream()
+                        .allMatch(each -> each != null && each.lag().equals(Optional.of(0L)));
     }
 
     @Override

@@ -188,14 +188,18 @@ final class KafkaGroupsIT {
     void shouldConvertAClassicGroupForTidemarksClientAndBack(Client client) throws Exception {
         assumeFalse(PEER, "Kafka has no gRPC");
         String group = create("converted-" + client.name());
-        Member old = started(Member.process(client.command(cluster.bootstrap()), group + " " + group + " old", directory));
+        Member old =
+                started(Member.process(client.command(cluster.bootstrap()), group + " " + group + " old", directory));
         awaitStable(group, "old");
 
-        Member ours = started(new NativeDriver(((TidemarkCluster) cluster).local().bootstrapEndpoints()).member(group, group, "new"));
+        Member ours = started(
+                new NativeDriver(((TidemarkCluster) cluster).local().bootstrapEndpoints()).member(group, group, "new"));
         Map<String, List<Integer>> shares = awaitStable(group, "old", "new");
         produce(group);
 
-        assertThat(describe(group).members()).allMatch(each -> each.upgraded().orElseThrow() == each.clientId().equals("new"));
+        assertThat(describe(group).members())
+                .allMatch(
+                        each -> each.upgraded().orElseThrow() == each.clientId().equals("new"));
         awaitRecords(ours, at(0, shares.get("new")));
         awaitCommitted(group, 1);
 

@@ -45,7 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KafkaQueuesIT {
-    private static final Map<String, Object> FIVE_AT_A_TIME = Map.of("share.acquire.mode", "record_limit", "max.poll.records", 5);
+    private static final Map<String, Object> FIVE_AT_A_TIME =
+            Map.of("share.acquire.mode", "record_limit", "max.poll.records", 5);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path directory;
@@ -95,7 +96,8 @@ final class KafkaQueuesIT {
 
     @Test
     void shouldCopyWhatIsRejectedOrKeepsFailingToTheDeadLetterTopic() throws Exception {
-        var topic = new NewTopic("dlq.failing", 1, (short) 3).configs(Map.of("errors.deadletterqueue.group.enable", "true"));
+        var topic = new NewTopic("dlq.failing", 1, (short) 3)
+                .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
         try (JavaQueue letters = new JavaQueue(cluster, admin, topic);
                 JavaQueue queue = create("failing", 1)) {
             queue.set("errors.deadletterqueue.topic.name", letters.name);
@@ -142,11 +144,14 @@ final class KafkaQueuesIT {
             assertThat(member.acquisitionLockTimeoutMs()).contains(4000);
 
             // Without a commit, a renewal goes with the next fetch.
-            await().pollInSameThread().during(Duration.ofSeconds(6)).atMost(Duration.ofSeconds(30)).until(() -> {
-                ConsumerRecord<String, String> held = take(member).get(0);
-                member.acknowledge(held, AcknowledgeType.RENEW);
-                return held.deliveryCount().orElseThrow() == 1;
-            });
+            await().pollInSameThread()
+                    .during(Duration.ofSeconds(6))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> {
+                        ConsumerRecord<String, String> held = take(member).get(0);
+                        member.acknowledge(held, AcknowledgeType.RENEW);
+                        return held.deliveryCount().orElseThrow() == 1;
+                    });
 
             assertThat(accept(member, 1)).containsExactly("0#1");
         }
@@ -182,7 +187,9 @@ final class KafkaQueuesIT {
             accept(member, 1);
             queue.set("share.auto.offset.reset", "latest");
 
-            admin.createPartitions(Map.of(queue.name, NewPartitions.increaseTo(2))).all().get();
+            admin.createPartitions(Map.of(queue.name, NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
             queue.produce(1, 2);
 
             assertThat(accept(member, 2)).containsExactly("1#1", "2#1");
@@ -229,7 +236,9 @@ final class KafkaQueuesIT {
             held.forEach(member::acknowledge);
 
             assertThat(accept(member, 95))
-                    .containsExactlyElementsOf(IntStream.range(5, 100).mapToObj(n -> n + (n < 10 ? "#2" : "#1")).toList());
+                    .containsExactlyElementsOf(IntStream.range(5, 100)
+                            .mapToObj(n -> n + (n < 10 ? "#2" : "#1"))
+                            .toList());
             assertThat(Duration.ofNanos(System.nanoTime() - faultNs)).isLessThan(Duration.ofSeconds(40));
             if (fault.equals("killed")) {
                 cluster.local().launch(leader.id());
@@ -238,7 +247,9 @@ final class KafkaQueuesIT {
     }
 
     private static boolean isInSync() throws Exception {
-        Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+        Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
         return admin.describeTopics(topics).allTopicNames().get().values().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .allMatch(each -> each.isr().size() == 3);

@@ -138,7 +138,8 @@ final class KafkaToolsIT {
 
             String reset = "--reset-offsets --group jobs ";
             assertThat(run(tool, reset + "--all-topics --to-latest --dry-run")).containsPattern("jobs +0 +4\\s");
-            assertThat(run(tool, reset + "--topic jobs --to-earliest --execute")).containsPattern("jobs +0 +0\\s");
+            assertThat(run(tool, reset + "--topic jobs --to-earliest --execute"))
+                    .containsPattern("jobs +0 +0\\s");
             var next = queue.join(Map.of());
             assertThat(JavaQueue.accept(next, 4)).containsExactly("0#1", "1#1", "2#1", "3#1");
             next.close();

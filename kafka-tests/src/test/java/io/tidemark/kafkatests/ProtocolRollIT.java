@@ -54,13 +54,17 @@ final class ProtocolRollIT {
         try (Cluster cluster = new TidemarkCluster(directory.resolve("tidemark"), 1, SETTINGS)) {
             ours = roll("Tidemark", cluster, 1, admin -> {});
         }
-        assertThat(ours).allSatisfy((style, outcome) -> assertThat(outcome).isEqualTo(new Outcome(0, 0, outcome.longestPauseMs(), "")));
+        assertThat(ours)
+                .allSatisfy((style, outcome) ->
+                        assertThat(outcome).isEqualTo(new Outcome(0, 0, outcome.longestPauseMs(), "")));
 
         try (Cluster cluster = new KafkaCluster(directory.resolve("kafka"), 1, SETTINGS)) {
             Map<Style, Outcome> theirs = roll("Kafka", cluster, 1, admin -> {});
             theirs.values().removeIf(outcome -> !outcome.failure().isEmpty());
-            assertThat(theirs).isNotEmpty().allSatisfy((style, outcome) -> assertThat(ours.get(style).longestPauseMs())
-                    .isLessThan(outcome.longestPauseMs() + HEARTBEAT_MS));
+            assertThat(theirs)
+                    .isNotEmpty()
+                    .allSatisfy((style, outcome) -> assertThat(ours.get(style).longestPauseMs())
+                            .isLessThan(outcome.longestPauseMs() + HEARTBEAT_MS));
         }
     }
 
@@ -69,13 +73,19 @@ final class ProtocolRollIT {
         try (var cluster = new TidemarkCluster(directory, 3, SETTINGS)) {
             String group = Style.JAVA_EAGER.name();
             Map<Style, Outcome> outcomes = roll("Tidemark with kills", cluster, 3, admin -> {
-                int coordinator = admin.describeConsumerGroups(List.of(group)).all().get().get(group).coordinator().id();
+                int coordinator = admin.describeConsumerGroups(List.of(group))
+                        .all()
+                        .get()
+                        .get(group)
+                        .coordinator()
+                        .id();
                 cluster.local().kill(Integer.toString(coordinator));
                 cluster.local().launch(coordinator);
                 cluster.local().awaitReady(coordinator);
             });
 
-            assertThat(outcomes.values()).allMatch(each -> each.missing() == 0 && each.failure().isEmpty());
+            assertThat(outcomes.values())
+                    .allMatch(each -> each.missing() == 0 && each.failure().isEmpty());
         }
     }
 
@@ -90,13 +100,19 @@ final class ProtocolRollIT {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         int end;
         try (Admin admin = cluster.admin();
-                var producer = new KafkaProducer<>(Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
-            admin.createTopics(List.of(new NewTopic(RollingGroup.TOPIC, RollingGroup.PARTITIONS, (short) replicas))).all().get();
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", cluster.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic(RollingGroup.TOPIC, RollingGroup.PARTITIONS, (short) replicas)))
+                    .all()
+                    .get();
             for (int seat = 0; seat < MEMBERS; seat++) {
                 replace(groups, seat, false);
             }
             end = awaitReading(groups, admin, sent);
-            var unused = load.scheduleWithFixedDelay(() -> send(producer, sent), 0, LOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            var unused =
+                    load.scheduleWithFixedDelay(() -> send(producer, sent), 0, LOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
             until("all partitions are read", () -> groups.stream().allMatch(group -> group.hasReached(1)));
             for (int step = 0; step < 2 * MEMBERS; step++) {
                 replace(groups, step % MEMBERS, step < MEMBERS);
@@ -115,7 +131,8 @@ final class ProtocolRollIT {
     private static Map<Style, Outcome> report(String name, List<RollingGroup> groups, int end) {
         Map<Style, Outcome> outcomes = new TreeMap<>();
         groups.forEach(group -> outcomes.put(group.style, group.outcome(end)));
-        outcomes.forEach((style, outcome) -> System.out.printf("%s, %s, %d records: %s%n", name, style, end * RollingGroup.PARTITIONS, outcome));
+        outcomes.forEach((style, outcome) ->
+                System.out.printf("%s, %s, %d records: %s%n", name, style, end * RollingGroup.PARTITIONS, outcome));
         return outcomes;
     }
 

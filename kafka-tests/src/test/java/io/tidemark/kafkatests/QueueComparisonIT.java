@@ -79,7 +79,8 @@ final class QueueComparisonIT {
         Map<Integer, TreeSet<Integer>> counts = new HashMap<>();
         for (Line line : lines) {
             if (!line.type().equals("CONFIRMED")) {
-                assertThat(counts.computeIfAbsent(line.number(), first -> new TreeSet<>()).add(line.deliveries()))
+                assertThat(counts.computeIfAbsent(line.number(), first -> new TreeSet<>())
+                                .add(line.deliveries()))
                         .as("%s has a new count", line)
                         .isTrue();
             }
@@ -99,7 +100,9 @@ final class QueueComparisonIT {
             for (int victim : VICTIMS) {
                 int first = queue.produced().size();
                 produce(queue);
-                Patience.until("the new records are being worked on", () -> read(output).stream().anyMatch(line -> line.number() >= first));
+                Patience.until(
+                        "the new records are being worked on",
+                        () -> read(output).stream().anyMatch(line -> line.number() >= first));
                 killWorker();
                 kill.apply(victim);
                 System.out.println("killed with " + accepted(read(output)).size() + " accepted");
@@ -136,7 +139,11 @@ final class QueueComparisonIT {
 
     private void startWorker(Cluster cluster, Path output) throws IOException, URISyntaxException {
         List<String> command = Clients.kafka(Clients.NEWEST, QueueWorker.class.getName(), cluster.bootstrap(), "jobs");
-        Path classes = Path.of(QueueWorker.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path classes = Path.of(QueueWorker.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         int classPath = command.indexOf("-cp") + 1;
         command.set(classPath, command.get(classPath) + File.pathSeparator + classes);
         workers.add(new ProcessBuilder(command)
@@ -158,6 +165,11 @@ final class QueueComparisonIT {
     }
 
     private static List<Integer> accepted(List<Line> lines) {
-        return lines.stream().filter(line -> line.type().equals("ACCEPT")).map(Line::number).distinct().sorted().toList();
+        return lines.stream()
+                .filter(line -> line.type().equals("ACCEPT"))
+                .map(Line::number)
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

@@ -17,7 +17,8 @@ final class QueueWorker {
     /** Takes the bootstrap servers and the queue's name. Runs until it is killed, or its parent ends. */
     public static void main(String[] arguments) {
         ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
-        try (var member = join(arguments[0], arguments[1], Map.of("max.poll.records", 5, "share.acquire.mode", "record_limit"))) {
+        try (var member =
+                join(arguments[0], arguments[1], Map.of("max.poll.records", 5, "share.acquire.mode", "record_limit"))) {
             while (parent.isAlive()) {
                 work(member);
             }
@@ -26,7 +27,14 @@ final class QueueWorker {
 
     static KafkaShareConsumer<String, String> join(String bootstrap, String name, Map<String, Object> overrides) {
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "bootstrap.servers", bootstrap, "group.id", name, "share.acknowledgement.mode", "explicit", "fetch.max.wait.ms", 100));
+                "bootstrap.servers",
+                bootstrap,
+                "group.id",
+                name,
+                "share.acknowledgement.mode",
+                "explicit",
+                "fetch.max.wait.ms",
+                100));
         settings.putAll(overrides);
         var member = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         member.subscribe(List.of(name));
@@ -38,7 +46,9 @@ final class QueueWorker {
         if (number % 10 == 3) {
             return AcknowledgeType.REJECT;
         }
-        return number % 100 == 7 || (number % 10 == 5 && deliveries == 1) ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT;
+        return number % 100 == 7 || (number % 10 == 5 && deliveries == 1)
+                ? AcknowledgeType.RELEASE
+                : AcknowledgeType.ACCEPT;
     }
 
     private static AcknowledgeType verdict(ConsumerRecord<String, String> record) {
@@ -51,13 +61,15 @@ final class QueueWorker {
             print(verdict(record).name(), record);
             member.acknowledge(record, verdict(record));
         }
-        member.commitSync().forEach((partition, failure) -> records.records(partition.topicPartition()).stream()
-                .filter(record -> failure.isEmpty() && verdict(record) != AcknowledgeType.RELEASE)
-                .forEach(record -> print("CONFIRMED", record)));
+        member.commitSync()
+                .forEach((partition, failure) -> records.records(partition.topicPartition()).stream()
+                        .filter(record -> failure.isEmpty() && verdict(record) != AcknowledgeType.RELEASE)
+                        .forEach(record -> print("CONFIRMED", record)));
     }
 
     private static void print(String what, ConsumerRecord<String, String> record) {
         // One write, so that a kill leaves no half line.
-        System.out.print(what + " " + record.value() + " " + record.deliveryCount().orElseThrow() + "\n");
+        System.out.print(
+                what + " " + record.value() + " " + record.deliveryCount().orElseThrow() + "\n");
     }
 }

@@ -100,9 +100,10 @@ final class RollingGroup {
         String clientId = "instance-" + started++;
         Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "client.id", clientId));
         settings.putAll(Map.of("group.id", style.name(), "auto.offset.reset", "earliest"));
-        settings.putAll(isUpgraded
-                ? Map.of("group.protocol", "consumer")
-                : Map.of("group.protocol", "classic", "partition.assignment.strategy", style.assignor));
+        settings.putAll(
+                isUpgraded
+                        ? Map.of("group.protocol", "consumer")
+                        : Map.of("group.protocol", "classic", "partition.assignment.strategy", style.assignor));
         if (style == Style.JAVA_STATIC) {
             settings.put("group.instance.id", "seat-" + seat);
         }
@@ -135,10 +136,14 @@ final class RollingGroup {
         }
     }
 
-    private void runLibrdkafka(Map<String, Object> settings, AtomicBoolean stopped) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(PYTHON, "-B", "src/test/resources/drivers/rolling-member.py", TOPIC));
+    private void runLibrdkafka(Map<String, Object> settings, AtomicBoolean stopped)
+            throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of(PYTHON, "-B", "src/test/resources/drivers/rolling-member.py", TOPIC));
         settings.forEach((key, value) -> command.add(key + "=" + value));
-        Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         Thread reader = new Thread(() -> process.inputReader()
                 .lines()
                 .map(line -> line.split(" ", 2))
@@ -174,15 +179,18 @@ final class RollingGroup {
 
     /** Whether the coordinator describes exactly these instances, each with its protocol and its share. */
     boolean isStable(Admin admin) throws Exception {
-        ConsumerGroupDescription group = admin.describeConsumerGroups(List.of(style.name())).all().get().get(style.name());
+        ConsumerGroupDescription group =
+                admin.describeConsumerGroups(List.of(style.name())).all().get().get(style.name());
         Map<String, Boolean> expected = new TreeMap<>();
         instances.values().forEach(each -> expected.put(each.clientId(), each.isUpgraded()));
         Map<String, Boolean> described = new TreeMap<>();
-        group.members().forEach(each -> described.put(each.clientId(), each.upgraded().orElse(false)));
+        group.members()
+                .forEach(each -> described.put(each.clientId(), each.upgraded().orElse(false)));
         return group.groupState() == GroupState.STABLE
                 && group.type() == (expected.containsValue(true) ? GroupType.CONSUMER : GroupType.CLASSIC)
                 && described.equals(expected)
-                && group.members().stream().allMatch(each -> each.assignment().topicPartitions().size() >= PARTITIONS / instances.size());
+                && group.members().stream()
+                        .allMatch(each -> each.assignment().topicPartitions().size() >= PARTITIONS / instances.size());
     }
 
     /** Whether it has read the record before this offset in every partition. */
@@ -191,7 +199,11 @@ final class RollingGroup {
     }
 
     synchronized Outcome outcome(int end) {
-        return new Outcome((long) end * PARTITIONS - read.get(0, end * PARTITIONS).cardinality(), repeated, longestPauseMs, failure);
+        return new Outcome(
+                (long) end * PARTITIONS - read.get(0, end * PARTITIONS).cardinality(),
+                repeated,
+                longestPauseMs,
+                failure);
     }
 
     void stop() throws Exception {

@@ -110,7 +110,8 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldAssembleABrokerWithoutATransportOrAThread() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..", TIER, SHARE, MIRROR, AUTOPILOT)
+                .resideInAnyPackage(
+                        "io.tidemark.server.broker..", "io.tidemark.server.txn..", TIER, SHARE, MIRROR, AUTOPILOT)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

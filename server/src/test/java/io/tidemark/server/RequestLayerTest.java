@@ -1,6 +1,5 @@
 package io.tidemark.server;
 
-import io.tidemark.server.api.SharePeers;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -40,6 +39,7 @@ import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.api.ProducerIdSource;
 import io.tidemark.server.api.PushTarget;
 import io.tidemark.server.api.ReplicaFetchPort;
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.server.api.StrayCalls;
 import io.tidemark.server.api.TimeOffsetsPort;
 import io.tidemark.server.api.TimeSearches;

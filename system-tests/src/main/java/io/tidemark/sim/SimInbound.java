@@ -41,7 +41,9 @@ record SimInbound(SimProcess process, BrokerAssembly broker, BooleanSupplier ann
                         (request, callback) -> notSimulated(),
                         broker.groupOverrides(),
                         LogLevels.ofEmbeddedBroker()),
-                new AclApi((change, validateOnly, callback) -> notSimulated(), () -> new AclPolicy(false, List.of(), List.of())),
+                new AclApi(
+                        (change, validateOnly, callback) -> notSimulated(),
+                        () -> new AclPolicy(false, List.of(), List.of())),
                 new UserApi(
                         (changes, validateOnly, callback) -> notSimulated(),
                         SimInbound::notSimulated,

@@ -1,6 +1,5 @@
 package io.tidemark.sim;
 
-import io.tidemark.server.api.SharePeers;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -32,6 +31,7 @@ import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;

@@ -1,7 +1,5 @@
 package io.tidemark.sim;
 
-import io.tidemark.server.share.DeadLetterFeature;
-import io.tidemark.server.share.ShareFeature;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.QuotaStore;
@@ -39,6 +37,8 @@ import io.tidemark.server.broker.Transport;
 import io.tidemark.server.health.HealthChecks;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.mirror.MirrorFeature;
+import io.tidemark.server.share.DeadLetterFeature;
+import io.tidemark.server.share.ShareFeature;
 import io.tidemark.server.tier.TierFeature;
 import io.tidemark.sim.check.StartsFromRecord;
 import java.time.Duration;
@@ -106,7 +106,8 @@ public final class SimProcess {
                 new TierFeature(context),
                 deadLetters,
                 new ShareFeature(context, deadLetters),
-                new MirrorFeature(context, Optional.empty()), new AutopilotFeature(context));
+                new MirrorFeature(context, Optional.empty()),
+                new AutopilotFeature(context));
         lifecycle = new BrokerLifecycle(context, features, started -> {}, this::onStartFailure);
     }
 

@@ -21,13 +21,18 @@ record SimSharePeers(SimNetwork network, ProcessThreads threads, IntFunction<Sim
         network.<List<Response>>call(
                 new SimNetwork.Route(MessageKind.SAVE_QUEUE, threads, broker, TIMEOUT),
                 reply -> receiver(broker).save(requests, reply),
-                responses -> callback.accept(responses == null ? SharePeers.unavailable(requests, "no response") : responses));
+                responses -> callback.accept(
+                        responses == null ? SharePeers.unavailable(requests, "no response") : responses));
     }
 
     @Override
     public void attend(BrokerRegistration leader, List<ShareResponse.Unattended> partitions) {
         SimHost broker = hosts.apply(leader.id());
-        network.tell(MessageKind.ATTEND_QUEUES, threads, broker, () -> receiver(broker).attend(partitions));
+        network.tell(
+                MessageKind.ATTEND_QUEUES,
+                threads,
+                broker,
+                () -> receiver(broker).attend(partitions));
     }
 
     private static SharePeers.Receiver receiver(SimHost broker) {

@@ -39,23 +39,34 @@ final class DeadLettersIT {
     // KAFKA-20672, KAFKA-20723, KAFKA-20771
     @Test
     void shouldCopyAllRejectedRecordsAfterAStallAndTheLeadersKill(@TempDir Path directory) {
-        Map<String, String> settings = Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
+        Map<String, String> settings =
+                Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
         LocalCluster cluster = LocalCluster.openOrCreate(
-                directory.resolve("cluster"), new LocalCluster.Plan(3, LocalCluster.DEFAULT_BROKER_HEAP, settings, ""), line -> {});
+                directory.resolve("cluster"),
+                new LocalCluster.Plan(3, LocalCluster.DEFAULT_BROKER_HEAP, settings, ""),
+                line -> {});
         cluster.start();
         try (Admin admin = client(cluster).admin()) {
             // given: the dead-letter topic is missing, so all records still wait when their leader dies
             fill(cluster, admin);
             drain(cluster, "jobs", QueueConsumer::reject);
-            patiently().untilAsserted(() -> assertThat(admin.describeHealth(admin.describeTopic("jobs").join().brokers().get(leader(admin)).client()).join())
-                    .extracting(Finding::kind)
-                    .contains(Finding.Kind.DEAD_LETTERS_STALLED));
+            patiently()
+                    .untilAsserted(() -> assertThat(admin.describeHealth(admin.describeTopic("jobs")
+                                            .join()
+                                            .brokers()
+                                            .get(leader(admin))
+                                            .client())
+                                    .join())
+                            .extracting(Finding::kind)
+                            .contains(Finding.Kind.DEAD_LETTERS_STALLED));
 
             // when: no member is left
             cluster.kill(Integer.toString(leader(admin)));
             patiently().until(() -> admin.describeTopic("jobs").join().brokers().size() == 2);
-            Map<String, String> optIn = Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "200000");
-            admin.createTopic(new Wire.TopicCreation("dlq.jobs", 1, 2, new TreeMap<>(optIn))).join();
+            Map<String, String> optIn =
+                    Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "200000");
+            admin.createTopic(new Wire.TopicCreation("dlq.jobs", 1, 2, new TreeMap<>(optIn)))
+                    .join();
 
             // then
             Map<String, Integer> sizes = new TreeMap<>();
@@ -75,9 +86,11 @@ final class DeadLettersIT {
     private static void fill(LocalCluster cluster, Admin admin) {
         Map<String, String> queue = Map.of(
                 "errors.deadletterqueue.topic.name", "dlq.jobs", "errors.deadletterqueue.copy.record.enable", "true");
-        admin.alterGroupSettings("jobs", new SettingsChange(new TreeMap<>(queue), new TreeSet<>()), Wire.Effect.APPLIED).join();
+        admin.alterGroupSettings("jobs", new SettingsChange(new TreeMap<>(queue), new TreeSet<>()), Wire.Effect.APPLIED)
+                .join();
         admin.createTopic(new Wire.TopicCreation("jobs", 1, 3, new TreeMap<>())).join();
-        try (TypedProducer<String, String> producer = client(cluster).set("compression.type", "zstd").producer(Serdes.string(), Serdes.string())) {
+        try (TypedProducer<String, String> producer =
+                client(cluster).set("compression.type", "zstd").producer(Serdes.string(), Serdes.string())) {
             for (int i = 0; i < RECORDS; i++) {
                 var unused = producer.send("jobs", "k" + i, "x".repeat(i == TOO_LARGE ? 300_000 : VALUE_BYTES));
             }
@@ -86,22 +99,35 @@ final class DeadLettersIT {
     }
 
     /** With a queue of the topic's name. */
-    private static void drain(LocalCluster cluster, String topic, BiConsumer<QueueConsumer<String, String>, QueueRecord<String, String>> work) {
+    private static void drain(
+            LocalCluster cluster,
+            String topic,
+            BiConsumer<QueueConsumer<String, String>, QueueRecord<String, String>> work) {
         TreeSet<String> keys = new TreeSet<>();
-        try (QueueConsumer<String, String> queue = client(cluster).group(topic).queue(Serdes.string(), Serdes.string(), topic)) {
-            patiently().until(() -> {
-                for (QueueRecord<String, String> record : queue.poll(Duration.ofSeconds(1), 500)) {
-                    keys.add(String.valueOf(record.key()));
-                    work.accept(queue, record);
-                }
-                queue.commit();
-                return keys.size();
-            }, count -> count == RECORDS);
+        try (QueueConsumer<String, String> queue =
+                client(cluster).group(topic).queue(Serdes.string(), Serdes.string(), topic)) {
+            patiently()
+                    .until(
+                            () -> {
+                                for (QueueRecord<String, String> record : queue.poll(Duration.ofSeconds(1), 500)) {
+                                    keys.add(String.valueOf(record.key()));
+                                    work.accept(queue, record);
+                                }
+                                queue.commit();
+                                return keys.size();
+                            },
+                            count -> count == RECORDS);
         }
     }
 
     private static int leader(Admin admin) {
-        return admin.describeTopic("jobs").join().topics().get("jobs").partitions().get(0).leader();
+        return admin.describeTopic("jobs")
+                .join()
+                .topics()
+                .get("jobs")
+                .partitions()
+                .get(0)
+                .leader();
     }
 
     private static ConditionFactory patiently() {

@@ -109,7 +109,10 @@ final class PythonExampleIT {
         assertThat(told()).as("its subscription was at the broker that died").contains("resuming at the next broker");
         assertShared(first, second);
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(worker.values().stream().distinct().count()).as(worker.log()).isEqualTo(RECORDS));
+                .untilAsserted(
+                        () -> assertThat(worker.values().stream().distinct().count())
+                                .as(worker.log())
+                                .isEqualTo(RECORDS));
         worker.end();
         assertResumesAfterTheCommittedOffsets();
     }
@@ -155,7 +158,8 @@ final class PythonExampleIT {
         GroupReader(String name, String bootstrap, String script, String... options) throws IOException {
             records = directory.resolve(name + ".out");
             log = directory.resolve(name + ".err");
-            Stream<String> arguments = Stream.concat(Stream.of("--bootstrap", bootstrap, "--topic", TOPIC), Stream.of(options));
+            Stream<String> arguments =
+                    Stream.concat(Stream.of("--bootstrap", bootstrap, "--topic", TOPIC), Stream.of(options));
             process = example(records, log, script, arguments.toArray(String[]::new));
             readers.add(this);
         }

@@ -59,7 +59,9 @@ final class QueueFailoverIT {
                 "transaction.state.log.num.partitions", "1",
                 "auto.leader.rebalance.enable", "false");
         cluster = LocalCluster.openOrCreate(
-                directory.resolve("cluster"), new LocalCluster.Plan(3, LocalCluster.DEFAULT_BROKER_HEAP, settings, ""), line -> {});
+                directory.resolve("cluster"),
+                new LocalCluster.Plan(3, LocalCluster.DEFAULT_BROKER_HEAP, settings, ""),
+                line -> {});
         cluster.start();
         admin = client().admin();
         producer = client().producer(Serdes.string(), Serdes.string());
@@ -81,7 +83,8 @@ final class QueueFailoverIT {
             assertThat(held).isNotEmpty().allSatisfy(record -> delivered.add(record.value()));
             try (Worker first = new Worker("rolling");
                     Worker second = new Worker("rolling")) {
-                CompletableFuture<Void> restarts = inThread(() -> List.of("1", "2", "3").forEach(id -> restart(id, "rolling")));
+                CompletableFuture<Void> restarts =
+                        inThread(() -> List.of("1", "2", "3").forEach(id -> restart(id, "rolling")));
                 patiently().until(() -> {
                     produce("rolling", 5);
                     return restarts.isDone();
@@ -119,13 +122,15 @@ final class QueueFailoverIT {
                 produce(topic, 1);
                 producer.flush();
                 writesMs.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs));
-                timesMs.add(TimeUnit.NANOSECONDS.toMillis(confirmedNs.orTimeout(1, TimeUnit.MINUTES).join() - killedNs));
+                timesMs.add(TimeUnit.NANOSECONDS.toMillis(
+                        confirmedNs.orTimeout(1, TimeUnit.MINUTES).join() - killedNs));
 
                 restart(Integer.toString(victim), topic);
                 awaitAll(worker);
             }
         }
-        System.out.println("from the kill of a leader" + (coordinates ? " and coordinator" : "") + " to an accept, in ms: " + timesMs + "; to a write: " + writesMs);
+        System.out.println("from the kill of a leader" + (coordinates ? " and coordinator" : "")
+                + " to an accept, in ms: " + timesMs + "; to a write: " + writesMs);
         assertThat(delivered).doesNotHaveDuplicates();
         assertThat(timesMs.stream().sorted().toList().get(KILLS / 2)).isLessThan(1_000);
     }
@@ -147,7 +152,8 @@ final class QueueFailoverIT {
     }
 
     private static void create(String topic, int partitions) {
-        admin.createTopic(new Wire.TopicCreation(topic, partitions, 3, new TreeMap<>())).join();
+        admin.createTopic(new Wire.TopicCreation(topic, partitions, 3, new TreeMap<>()))
+                .join();
         // The first request of a group creates the topic of offsets.
         admin.groups().describe(topic).join();
         awaitInSync(topic);
@@ -155,12 +161,20 @@ final class QueueFailoverIT {
 
     private static void awaitInSync(String topic) {
         for (String name : List.of(topic, TopicNames.OFFSETS)) {
-            patiently().untilAsserted(() -> assertThat(partitions(name)).isNotEmpty().allMatch(each -> each.isr().size() == 3));
+            patiently()
+                    .untilAsserted(() -> assertThat(partitions(name))
+                            .isNotEmpty()
+                            .allMatch(each -> each.isr().size() == 3));
         }
     }
 
     private static List<Metadata.Partition> partitions(String topic) {
-        return List.copyOf(admin.describeTopic(topic).join().topics().get(topic).partitions().values());
+        return List.copyOf(admin.describeTopic(topic)
+                .join()
+                .topics()
+                .get(topic)
+                .partitions()
+                .values());
     }
 
     private void produce(String topic, int records) {
@@ -185,7 +199,9 @@ final class QueueFailoverIT {
     }
 
     private static QueueConsumer<String, String> open(String topic) {
-        return client().group(topic).set("max.poll.interval.ms", Duration.ofMinutes(20)).queue(Serdes.string(), Serdes.string(), topic);
+        return client().group(topic)
+                .set("max.poll.interval.ms", Duration.ofMinutes(20))
+                .queue(Serdes.string(), Serdes.string(), topic);
     }
 
     private static CompletableFuture<Void> inThread(Runnable task) {

@@ -166,7 +166,8 @@ final class RollingUpgradeIT {
         current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
         assertThat(current.run("consume", "t", "--queue=jobs", "-e", bootstrap).lines())
                 .hasSize(producers.size() * sentByEach);
-        assertThat(current.run("config", "get", "group", "jobs", "share.delivery.count.limit", bootstrap).strip())
+        assertThat(current.run("config", "get", "group", "jobs", "share.delivery.count.limit", bootstrap)
+                        .strip())
                 .isEqualTo("3");
         assertReleasedCommandsShowTheQueue();
     }
@@ -317,11 +318,7 @@ final class RollingUpgradeIT {
     private String failedStart(Release release, Path config) throws Exception {
         Path out = Files.createTempFile(directory, "refused", ".out");
         Process broker = new ProcessBuilder(
-                        release.distribution()
-                                .resolve("bin/tidemark-server")
-                                .toString(),
-                        "--config",
-                        config.toString())
+                        release.distribution().resolve("bin/tidemark-server").toString(), "--config", config.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();

@@ -101,7 +101,9 @@ final class ThreeBrokersIT {
             assertThatThrownBy(() -> next(queue)).hasMessageContaining("interrupted");
             assertThat(Thread.interrupted()).isTrue();
             Clients.produce(cluster, "retries", "second");
-            assertThat(next(queue)).extracting(QueueRecord::value, QueueRecord::deliveryCount).containsExactly("second", 1);
+            assertThat(next(queue))
+                    .extracting(QueueRecord::value, QueueRecord::deliveryCount)
+                    .containsExactly("second", 1);
         }
     }
 
@@ -116,7 +118,10 @@ final class ThreeBrokersIT {
     }
 
     private static QueueConsumer<String, String> worker(TidemarkCluster cluster, String name) {
-        return Tidemark.builder().bootstrap(cluster.bootstrap()).group(name).queue(Serdes.string(), Serdes.string(), name);
+        return Tidemark.builder()
+                .bootstrap(cluster.bootstrap())
+                .group(name)
+                .queue(Serdes.string(), Serdes.string(), name);
     }
 
     private static QueueRecord<String, String> next(QueueConsumer<String, String> queue) {

@@ -50,7 +50,8 @@ final class GroupKeys {
     static final ConfigKey<Integer> CONSUMER_MAX_SIZE = ConfigKey.integer("group.consumer.max.size", 1, MAX)
             .withDefault(String.valueOf(MAX))
             .doc("The most members of a group with the consumer protocol (KIP-848), if that is below group.max.size.");
-    static final ConfigKey<MigrationPolicy> MIGRATION = ConfigKey.oneOf("group.consumer.migration.policy", MigrationPolicy.class)
+    static final ConfigKey<MigrationPolicy> MIGRATION = ConfigKey.oneOf(
+                    "group.consumer.migration.policy", MigrationPolicy.class)
             .inAnyCase()
             .withDefault("bidirectional")
             .doc(

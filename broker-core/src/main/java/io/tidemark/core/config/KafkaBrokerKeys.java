@@ -101,7 +101,10 @@ final class KafkaBrokerKeys {
                 "a principal is a SASL user's name, or comes from a certificate by ssl.principal.mapping.rules",
                 "principal.builder.class");
         refused("", USERS, "delegation.token.secret.key delegation.token.master.key");
-        refused(KAFKAS_OAUTH, USERS + "; for tokens, " + TOKENS + "; for Kerberos, set sasl.kerberos.keytab.file", "sasl.jaas.config sasl.server.callback.handler.class");
+        refused(
+                KAFKAS_OAUTH,
+                USERS + "; for tokens, " + TOKENS + "; for Kerberos, set sasl.kerberos.keytab.file",
+                "sasl.jaas.config sasl.server.callback.handler.class");
         refused(KAFKAS_OAUTH, TOKENS, "sasl.oauthbearer.jwt.validator.class");
         refused("false", "use zookeeper.digest.file", "zookeeper.set.acl");
         refused("false", ZOOKEEPER_TLS, "zookeeper.ssl.client.enable");
@@ -139,9 +142,7 @@ final class KafkaBrokerKeys {
         ignored("Kafka's versions and feature flags do not apply", """
                 inter.broker.protocol.version unstable.api.versions.enable unstable.feature.versions.enable
                 eligible.leader.replicas.enable group.coordinator.new.enable group.coordinator.rebalance.protocols""");
-        ignored(
-                "see the group.* keys in docs/configuration.md",
-                "group.consumer.assignors");
+        ignored("see the group.* keys in docs/configuration.md", "group.consumer.assignors");
         ignored("metrics are served at http.listeners", """
                 metric.reporters metrics.num.samples metrics.recording.level metrics.sample.window.ms auto.include.jmx.reporter
                 kafka.metrics.reporters kafka.metrics.polling.interval.secs telemetry.max.bytes""");
@@ -183,7 +184,9 @@ final class KafkaBrokerKeys {
                 metadata.log.dir metadata.log.max.record.bytes.between.snapshots metadata.log.max.snapshot.interval.ms
                 metadata.log.segment.bytes metadata.log.segment.min.bytes metadata.log.segment.ms metadata.max.idle.interval.ms
                 metadata.max.retention.bytes metadata.max.retention.ms""");
-        ignored("queues are always enabled, and only memory limits their number", "group.share.enable group.share.max.groups");
+        ignored(
+                "queues are always enabled, and only memory limits their number",
+                "group.share.enable group.share.max.groups");
         ignored(OWN_TIERS, """
                 remote.fetch.max.wait.ms remote.log.index.file.cache.total.size.bytes
                 remote.log.manager.copier.thread.pool.size remote.log.manager.expiration.thread.pool.size

@@ -19,7 +19,8 @@ final class KerberosKeys {
                     "list of DEFAULT or RULE:..., separated by commas",
                     KerberosNames::new)
             .withDefault("DEFAULT")
-            .doc("How a client's Kerberos name becomes its principal. DEFAULT takes the first component, in the default realm only.");
+            .doc(
+                    "How a client's Kerberos name becomes its principal. DEFAULT takes the first component, in the default realm only.");
     static final ConfigKey<String> SERVICE = ConfigKey.string("sasl.kerberos.service.name")
             .withDefault("kafka")
             .doc("The first component of the brokers' Kerberos names. The keytab's other keys are not used.");
@@ -33,7 +34,9 @@ final class KerberosKeys {
         }
         Config values = values(listener, broker);
         SecurityKeys.require(
-                values.value(KEYTAB).isPresent(), KafkaKeys.SASL_MECHANISMS, KEYTAB + " for GSSAPI on " + listener.name());
+                values.value(KEYTAB).isPresent(),
+                KafkaKeys.SASL_MECHANISMS,
+                KEYTAB + " for GSSAPI on " + listener.name());
         SecurityKeys.require(
                 values.value(SERVICE).matches("[^/@\\s]+"), SERVICE, "a name such as kafka, without a host or a realm");
         return Optional.of(
@@ -44,7 +47,8 @@ final class KerberosKeys {
     static void warn(List<KafkaListenerConfig> listeners, Config broker, Consumer<String> warnings) {
         boolean isExpected = listeners.stream()
                 .map(listener -> values(listener, broker))
-                .anyMatch(values -> values.value(KEYTAB).isPresent() || !values.given(SERVICE).orElse("").isEmpty());
+                .anyMatch(values -> values.value(KEYTAB).isPresent()
+                        || !values.given(SERVICE).orElse("").isEmpty());
         if (isExpected && listeners.stream().noneMatch(KerberosKeys::offersKerberos)) {
             warnings.accept("the settings of Kerberos have no effect: no SASL listener has GSSAPI in "
                     + KafkaKeys.SASL_MECHANISMS);

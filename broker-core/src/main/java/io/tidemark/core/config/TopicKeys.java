@@ -195,7 +195,8 @@ final class TopicKeys {
             .doc("Whether queues may copy the records that they give up to this topic; false by default.");
 
     /** The documented keys that only a topic has. */
-    static final List<ConfigKey<?>> TOPIC_ONLY = List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY, PINNED, DEAD_LETTERS);
+    static final List<ConfigKey<?>> TOPIC_ONLY =
+            List.of(TIERED, COPY_DISABLED, DELETE_ON_DISABLE, READ_ONLY, PINNED, DEAD_LETTERS);
 
     /**
      * One row of the table.

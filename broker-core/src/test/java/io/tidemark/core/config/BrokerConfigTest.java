@@ -57,7 +57,8 @@ final class BrokerConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BIDIRECTIONAL, true, true", "upgrade, true, false", "Downgrade, false, true", "disabled, false, false"})
+    @CsvSource({"BIDIRECTIONAL, true, true", "upgrade, true, false", "Downgrade, false, true", "disabled, false, false"
+    })
     void shouldReadTheMigrationPolicyInAnyCase(String policy, boolean upgrades, boolean downgrades) {
         BrokerConfig config = valid(Map.of("group.consumer.migration.policy", policy));
 

@@ -38,7 +38,9 @@ final class KerberosKeysTest {
 
     @Test
     void shouldTakeAListenersKeytabAndServiceFromKafkasEntry() {
-        file.put("listener.name.b.gssapi.sasl.jaas.config", MODULE + "useKeyTab=true keyTab=\"/b.keytab\" principal=\"bus/h@R\";");
+        file.put(
+                "listener.name.b.gssapi.sasl.jaas.config",
+                MODULE + "useKeyTab=true keyTab=\"/b.keytab\" principal=\"bus/h@R\";");
         file.put("listener.name.b.sasl.kerberos.principal.to.local.rules", "RULE:[1:$1]");
 
         BrokerConfig config = ((ConfigOutcome.Valid<BrokerConfig>) parse()).config();
@@ -72,26 +74,39 @@ final class KerberosKeysTest {
     void shouldRefuse(String key, String value, String error) {
         file.put(key, value);
 
-        assertThat(((ConfigOutcome.Invalid<BrokerConfig>) parse()).errors()).singleElement().asString().contains(error).doesNotContain("hunter2");
+        assertThat(((ConfigOutcome.Invalid<BrokerConfig>) parse()).errors())
+                .singleElement()
+                .asString()
+                .contains(error)
+                .doesNotContain("hunter2");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "DEFAULT",
-        "RULE:[1:$1]",
-        "RULE:[1:$1@$0](.*@FAR)s/@.*//L",
-        "RULE:[1:$1@$0]",
-        "RULE:[2:$1/$2],DEFAULT",
-        "RULE:[1:$1@$0](.*@FAR)s/@.*//,DEFAULT",
-        "RULE:[1:$1](nn),RULE:[2:$2.$1]/U",
-        "RULE:[1:$1]s/n/x/,RULE:[2:$1]s/p/x/g",
-        "RULE:[1:$1](A.*)s/A(.*)/$1-B/g/L,RULE:[2:$1](App)s/App/X/L"
-    })
+    @ValueSource(
+            strings = {
+                "DEFAULT",
+                "RULE:[1:$1]",
+                "RULE:[1:$1@$0](.*@FAR)s/@.*//L",
+                "RULE:[1:$1@$0]",
+                "RULE:[2:$1/$2],DEFAULT",
+                "RULE:[1:$1@$0](.*@FAR)s/@.*//,DEFAULT",
+                "RULE:[1:$1](nn),RULE:[2:$2.$1]/U",
+                "RULE:[1:$1]s/n/x/,RULE:[2:$1]s/p/x/g",
+                "RULE:[1:$1](A.*)s/A(.*)/$1-B/g/L,RULE:[2:$1](App)s/App/X/L"
+            })
     void shouldMapNamesAsKafkaDoes(String rules) {
         KerberosShortNamer kafkas = KerberosShortNamer.fromUnparsedRules("HOME", List.of(rules.split(",", -1)));
         KerberosNames ours = new KerberosNames(rules);
 
-        for (String name : List.of("Ann@HOME", "Ann@home", "Ann@FAR", "App/h@HOME", "App/h@FAR", "PC$@HOME", "a/b/c@HOME", "a\\@HOME@FAR")) {
+        for (String name : List.of(
+                "Ann@HOME",
+                "Ann@home",
+                "Ann@FAR",
+                "App/h@HOME",
+                "App/h@FAR",
+                "PC$@HOME",
+                "a/b/c@HOME",
+                "a\\@HOME@FAR")) {
             assertThat(outcome(() -> ours.principal(name, "HOME").name()))
                     .as(name)
                     .isEqualTo(outcome(() -> kafkas.shortName(KerberosName.parse(name))));

@@ -165,9 +165,7 @@ final class ClusterParts {
                 : admin.groups().lag(summary.group());
         return admin.groups()
                 .describe(summary.group())
-                .thenCombine(
-                        lags,
-                        (group, lag) -> JsonLines.of(new TreeMap<>(Map.of("group", group, "lag", lag))))
+                .thenCombine(lags, (group, lag) -> JsonLines.of(new TreeMap<>(Map.of("group", group, "lag", lag))))
                 .orTimeout(timeout.toMillis() / 3, TimeUnit.MILLISECONDS);
     }
 

@@ -42,7 +42,8 @@ final class GroupDescribe extends GroupSubcommand {
         return ExitCode.OK;
     }
 
-    static void print(Output out, GroupDescription group, Collection<GroupOffset> offsets, List<QueueProgress> progress) {
+    static void print(
+            Output out, GroupDescription group, Collection<GroupOffset> offsets, List<QueueProgress> progress) {
         GroupDescription.Summary summary = group.summary();
         JsonObject json = GroupFormat.json(summary);
         json.addProperty("epoch", group.epoch());

@@ -68,7 +68,8 @@ abstract class GroupSubcommand implements Callable<Integer> {
 
     final List<QueueProgress> progress(Admin admin, String what, GroupDescription group) {
         return group.isQueue()
-                ? cluster.answer(what, admin.groups().queueProgress(group.summary().group()))
+                ? cluster.answer(
+                        what, admin.groups().queueProgress(group.summary().group()))
                 : List.of();
     }
 
@@ -77,7 +78,8 @@ abstract class GroupSubcommand implements Callable<Integer> {
         SortedMap<TopicPartition, GroupOffset> positions =
                 offsets(admin, what, group.summary().group());
         for (QueueProgress each : progress(admin, what, group)) {
-            positions.put(each.partition(), new GroupOffset(each.partition(), each.topicId(), each.startOffset(), "", 0));
+            positions.put(
+                    each.partition(), new GroupOffset(each.partition(), each.topicId(), each.startOffset(), "", 0));
         }
         return positions;
     }

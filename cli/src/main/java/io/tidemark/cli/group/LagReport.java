@@ -106,7 +106,8 @@ public record LagReport(String group, List<Row> rows) {
                                     lag.lagRecords(),
                                     lag.lagMs() < 0 ? null : lag.lagMs(),
                                     owner,
-                                    lag.error(), null)
+                                    lag.error(),
+                                    null)
                             : new Row(partition, lag.committedOffset(), null, null, null, owner, lag.error(), null));
         }
         return new LagReport(group.summary().group(), List.copyOf(rows.values()));

@@ -36,11 +36,11 @@ record StaleOffsets(MirrorSession session, SortedMap<String, List<TopicPartition
         for (GroupDescription.Summary each : all.groups()) {
             boolean isQueue = each.protocol() == GroupDescription.Protocol.SHARE;
             Stream<TopicPartition> read = isQueue
-                    ? session.answer(groups.queueProgress(each.group())).stream().map(QueueProgress::partition)
+                    ? session.answer(groups.queueProgress(each.group())).stream()
+                            .map(QueueProgress::partition)
                     : session.answer(groups.offsets(each.group())).keySet().stream();
-            List<TopicPartition> partitions = read
-                    .filter(partition -> topics.contains(partition.topic()))
-                    .toList();
+            List<TopicPartition> partitions =
+                    read.filter(partition -> topics.contains(partition.topic())).toList();
             if (!partitions.isEmpty()) {
                 byGroup.put(each.group(), partitions);
             }
@@ -69,7 +69,8 @@ record StaleOffsets(MirrorSession session, SortedMap<String, List<TopicPartition
                 partitions.stream()
                         .map(TopicPartition::topic)
                         .distinct()
-                        .forEach(topic -> session.answer(session.admin().groups().deleteQueueProgress(group, topic, effect)));
+                        .forEach(topic ->
+                                session.answer(session.admin().groups().deleteQueueProgress(group, topic, effect)));
             } else {
                 deleteOffsets(group, partitions, effect);
             }
@@ -77,8 +78,7 @@ record StaleOffsets(MirrorSession session, SortedMap<String, List<TopicPartition
     }
 
     private void deleteOffsets(String group, List<TopicPartition> partitions, Wire.Effect effect) {
-        session.answer(
-                        session.admin().groups().deleteOffsets(group, partitions, effect))
+        session.answer(session.admin().groups().deleteOffsets(group, partitions, effect))
                 .forEach((partition, error) -> {
                     if (error == ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC) {
                         throw session.failure(

@@ -85,7 +85,8 @@ final class GroupRun implements MemberRun, RebalanceListener {
 
     /** Prints records until it is done or stopped, and commits them however it ends. */
     @Override
-    public void run(OutputStream out, BooleanSupplier stopping, java.util.function.Consumer<String> warn) throws IOException {
+    public void run(OutputStream out, BooleanSupplier stopping, java.util.function.Consumer<String> warn)
+            throws IOException {
         warnings = warn;
         long committedNs = clock.monotonicNs();
         checkedNs = committedNs;

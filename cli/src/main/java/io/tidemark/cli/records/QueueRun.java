@@ -90,7 +90,8 @@ final class QueueRun implements MemberRun {
             lastProblem = problem;
         }
         if (!isConfirmed) {
-            throw new CommandFailure(ExitCode.FAILED, "could not accept the last records, so they may be delivered again");
+            throw new CommandFailure(
+                    ExitCode.FAILED, "could not accept the last records, so they may be delivered again");
         }
     }
 

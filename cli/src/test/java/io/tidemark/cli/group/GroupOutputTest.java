@@ -61,8 +61,10 @@ final class GroupOutputTest {
     @Test
     void shouldShowWhichMembersStillUseTheClassicProtocol() {
         GroupDescription plain = group("g");
-        var guest = new GroupDescription.Member("old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
-        var mixed = new GroupDescription(plain.summary(), 1, "", List.of(guest, plain.members().get(0)));
+        var guest = new GroupDescription.Member(
+                "old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
+        var mixed = new GroupDescription(
+                plain.summary(), 1, "", List.of(guest, plain.members().get(0)));
 
         assertThat(printed(Output.Format.table, out -> GroupDescribe.print(out, mixed, List.of(), List.of())))
                 .containsPattern("old .* classic .*\ng .* consumer ");

@@ -28,7 +28,8 @@ public record QueueConfig(
             throw new IllegalArgumentException("a queue needs a bootstrap address, a name, and topics with names");
         }
         if (maxRecords < 1 || maxBytes < 1 || maxHold.toMillis() < 1 || maxHold.toMillis() > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("a poll's limits must be at least 1, and a hold between 1 ms and 24 days");
+            throw new IllegalArgumentException(
+                    "a poll's limits must be at least 1, and a hold between 1 ms and 24 days");
         }
     }
 

@@ -64,7 +64,9 @@ public final class QueueConsumer<K, V> implements AutoCloseable {
         this.maxPollRecords = config.maxRecords();
         this.releaseRuntime = releaseRuntime;
         this.cluster = new ClusterClient(
-                new ClusterClient.Settings(config.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT), runtime, transport);
+                new ClusterClient.Settings(config.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT),
+                runtime,
+                transport);
         this.member = new QueueMember(
                 new QueueMember.Settings(
                         config.queue(), config.topics(), config.clientId(), config.maxBytes(), config.maxHold(), true),
@@ -92,7 +94,9 @@ public final class QueueConsumer<K, V> implements AutoCloseable {
         Duration wait = Duration.ofNanos(Math.max(MIN_POLL_NS, TimeUnit.NANOSECONDS.convert(timeout)));
         CompletableFuture<List<HeldRecord>> records = new CompletableFuture<>();
         submit(() -> polls.begin(records, wait, maxRecords));
-        return await(records).stream().map(held -> new QueueRecord<>(this, held)).toList();
+        return await(records).stream()
+                .map(held -> new QueueRecord<>(this, held))
+                .toList();
     }
 
     /** Finishes the record. */
@@ -169,13 +173,19 @@ public final class QueueConsumer<K, V> implements AutoCloseable {
         submit(() -> {
             long number = commits.begin();
             // A release that fails loses only its delay: the record comes back anyway.
-            member.acknowledge(record.held.hold(), type, delayMs, error ->
-                    commits.end(number, error == ErrorCode.NONE || type == AckType.RELEASE ? null : failure(record, error)));
+            member.acknowledge(
+                    record.held.hold(),
+                    type,
+                    delayMs,
+                    error -> commits.end(
+                            number,
+                            error == ErrorCode.NONE || type == AckType.RELEASE ? null : failure(record, error)));
         });
     }
 
     private static TidemarkException failure(QueueRecord<?, ?> record, ErrorCode error) {
-        String why = error == ErrorCode.INVALID_RECORD_STATE ? "its lock was lost" : "its acknowledgement was not confirmed";
+        String why =
+                error == ErrorCode.INVALID_RECORD_STATE ? "its lock was lost" : "its acknowledgement was not confirmed";
         TidemarkException failure = new TidemarkException(error, record + " may be delivered again: " + why);
         LOG.warn("{}", failure.getMessage());
         return failure;
@@ -231,7 +241,8 @@ public final class QueueConsumer<K, V> implements AutoCloseable {
         public void onRecords(List<HeldRecord> records) {
             end(false);
             if (!current.complete(records)) {
-                records.forEach(record -> member.acknowledge(record.hold(), AckType.RETURN, QueueWire.QUEUE_DELAY, error -> {}));
+                records.forEach(record ->
+                        member.acknowledge(record.hold(), AckType.RETURN, QueueWire.QUEUE_DELAY, error -> {}));
             }
         }
 

@@ -62,7 +62,8 @@ public final class QueueRecord<K, V> {
         try {
             return deserializer.deserialize(bytes);
         } catch (IOException | RuntimeException e) {
-            var failure = new TidemarkException(ErrorCode.INVALID_RECORD, "cannot deserialize the " + part + " at " + this);
+            var failure =
+                    new TidemarkException(ErrorCode.INVALID_RECORD, "cannot deserialize the " + part + " at " + this);
             failure.initCause(e);
             throw failure;
         }

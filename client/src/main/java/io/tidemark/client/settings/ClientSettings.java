@@ -251,7 +251,9 @@ public final class ClientSettings {
     public QueueConfig queue(List<String> topics) {
         // Ignoring either would deliver other records than the application expects.
         for (Key<?> key : List.<Key<?>>of(Key.RESETS_TO_LATEST, Key.ISOLATION)) {
-            require(get(key).isEmpty(), key.name() + " does not apply to a queue; set share." + key.name() + " on its group");
+            require(
+                    get(key).isEmpty(),
+                    key.name() + " does not apply to a queue; set share." + key.name() + " on its group");
         }
         String name = get(Key.GROUP).orElseThrow(() -> new IllegalArgumentException("a queue needs group.id"));
         QueueConfig defaults = QueueConfig.of(bootstrap(), name, topics);

@@ -64,7 +64,8 @@ final class ClusterIdentityTest {
         assertThat(answerFor(Optional.empty())).isEqualTo(new Resolved("c1", "", StorageFormat.FIRST));
 
         ensemble.tree().set(0, ZkPaths.CLUSTER_ID, new StoredIdentity("c1", StorageFormat.LATEST + 1).encode(""), -1);
-        assertThat(answerFor(Optional.empty()).problem()).contains("storage format " + (StorageFormat.LATEST + 1), "must be upgraded");
+        assertThat(answerFor(Optional.empty()).problem())
+                .contains("storage format " + (StorageFormat.LATEST + 1), "must be upgraded");
     }
 
     @Test

@@ -46,7 +46,11 @@ public final class SharePartition {
      * @param deadLetters null if records that are given up just finish
      */
     public SharePartition(
-            ShareState state, ShareSettings settings, @Nullable DeadLetters deadLetters, SafetyRules rules, long nowMs) {
+            ShareState state,
+            ShareSettings settings,
+            @Nullable DeadLetters deadLetters,
+            SafetyRules rules,
+            long nowMs) {
         if (state.next() < 0) {
             throw new IllegalArgumentException("the start of the share partition is not resolved");
         }
@@ -70,12 +74,19 @@ public final class SharePartition {
 
     private State inherit(Run run, long nowMs) {
         return switch (run.status()) {
-            case AVAILABLE -> State.availableAfter(run.deliveries(), rules.keeps(SafetyRule.CLAIM_KEEPS_DELAY) ? run.delayMs() : 0, nowMs);
+            case AVAILABLE ->
+                State.availableAfter(
+                        run.deliveries(), rules.keeps(SafetyRule.CLAIM_KEEPS_DELAY) ? run.delayMs() : 0, nowMs);
             // Kafka's clients never acknowledge to another broker, so their locks are not worth waiting for.
             case HELD ->
                 run.holder().isEmpty()
                         ? State.ready(run.deliveries())
-                        : new State(Phase.INHERITED, run.deliveries(), nowMs + INHERITED_LOCK_MS, new Holder(run.holder(), true), null);
+                        : new State(
+                                Phase.INHERITED,
+                                run.deliveries(),
+                                nowMs + INHERITED_LOCK_MS,
+                                new Holder(run.holder(), true),
+                                null);
             case DEAD -> new State(Phase.DEAD, run.deliveries(), Span.NEVER, null, run.dead());
         };
     }
@@ -120,7 +131,15 @@ public final class SharePartition {
     }
 
     public Counts counts() {
-        return new Counts(spans.all().size(), spans.records(), spans.heldRecords(), spans.delayedRecords(), spans.deadRecords(), givenUp, removed, expired);
+        return new Counts(
+                spans.all().size(),
+                spans.records(),
+                spans.heldRecords(),
+                spans.delayedRecords(),
+                spans.deadRecords(),
+                givenUp,
+                removed,
+                expired);
     }
 
     /** Where to read for the next acquisition; null if nothing can be acquired, whatever the log has. */
@@ -251,7 +270,9 @@ public final class SharePartition {
         long previous = -1;
         boolean holdsAll = true;
         for (Acknowledgement each : acknowledgements) {
-            if (each.first() <= previous || each.last() < each.first() || each.delayMs() < Acknowledgement.QUEUE_DELAY) {
+            if (each.first() <= previous
+                    || each.last() < each.first()
+                    || each.delayMs() < Acknowledgement.QUEUE_DELAY) {
                 return Verdict.MALFORMED;
             }
             if (each.type() == Acknowledgement.Type.RENEW && !settings.allowsRenewal()) {
@@ -266,7 +287,8 @@ public final class SharePartition {
     private boolean holds(String member, Acknowledgement range) {
         for (Span span : spans.within(range.first(), range.last())) {
             State state = span.state();
-            boolean isHolder = rules.keeps(SafetyRule.ACK_CHECKS_HOLDER) ? state.isDeliveredTo(member) : state.isDelivered();
+            boolean isHolder =
+                    rules.keeps(SafetyRule.ACK_CHECKS_HOLDER) ? state.isDeliveredTo(member) : state.isDelivered();
             // After a truncation the member may hold another record here, by a response that it never got.
             boolean isMeant = ShareEpochs.mayBeOf(epochs, span.first(), range.batchEpoch())
                     && ShareEpochs.mayBeOf(epochs, span.last(), range.batchEpoch());
@@ -374,7 +396,8 @@ public final class SharePartition {
     }
 
     private long backoffMs(int failures) {
-        return Math.min(settings.maxBackoffMs(), (long) settings.backoffMs() << Math.min(failures - 1, Integer.SIZE - 1));
+        return Math.min(
+                settings.maxBackoffMs(), (long) settings.backoffMs() << Math.min(failures - 1, Integer.SIZE - 1));
     }
 
     private boolean isAtLimit(int deliveries) {
@@ -440,7 +463,9 @@ public final class SharePartition {
      */
     public record Acquisition(List<Acquired> ranges, List<Integer> batches, boolean isLastAttempt) {
         public int records() {
-            return (int) ranges.stream().mapToLong(range -> range.last() - range.first() + 1).sum();
+            return (int) ranges.stream()
+                    .mapToLong(range -> range.last() - range.first() + 1)
+                    .sum();
         }
 
         public boolean isEmpty() {
@@ -455,13 +480,18 @@ public final class SharePartition {
      * @param removed by retention before they had finished, since the claim
      * @param expired whose lock ran out, since the claim
      */
-    public record Counts(int runs, long unfinished, long held, long delayed, long dead, long givenUp, long removed, long expired) {}
+    public record Counts(
+            int runs, long unfinished, long held, long delayed, long dead, long givenUp, long removed, long expired) {}
 
     /** The outcome of a member's acknowledgements. */
     public enum Verdict {
         APPLIED(ErrorCode.NONE, ""),
-        MALFORMED(ErrorCode.INVALID_REQUEST, "acknowledged ranges must ascend and not overlap, and no offset or delay may be negative"),
-        NOT_HELD(ErrorCode.INVALID_RECORD_STATE, "the member does not hold all of these records; a lock may have expired"),
+        MALFORMED(
+                ErrorCode.INVALID_REQUEST,
+                "acknowledged ranges must ascend and not overlap, and no offset or delay may be negative"),
+        NOT_HELD(
+                ErrorCode.INVALID_RECORD_STATE,
+                "the member does not hold all of these records; a lock may have expired"),
         RENEWAL_DISABLED(ErrorCode.INVALID_RECORD_STATE, "the queue has share.renew.acknowledge.enable=false");
 
         private final ErrorCode error;

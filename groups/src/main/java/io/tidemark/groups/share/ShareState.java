@@ -51,7 +51,13 @@ public record ShareState(long next, List<Run> runs, List<EpochStart> epochs, lon
      * @param dead null unless the status is DEAD
      */
     public record Run(
-            long first, long last, int deliveries, Status status, int delayMs, String holder, @Nullable Dead dead) {
+            long first,
+            long last,
+            int deliveries,
+            Status status,
+            int delayMs,
+            String holder,
+            @Nullable Dead dead) {
         public long size() {
             return last - first + 1;
         }

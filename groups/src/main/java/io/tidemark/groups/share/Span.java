@@ -20,7 +20,9 @@ record Span(long first, long last, State state) {
     }
 
     Run toRun(long nowMs) {
-        int delayMs = state.phase == Phase.DELAYED ? (int) Math.max(0, Math.min(Integer.MAX_VALUE, state.deadlineMs - nowMs)) : 0;
+        int delayMs = state.phase == Phase.DELAYED
+                ? (int) Math.max(0, Math.min(Integer.MAX_VALUE, state.deadlineMs - nowMs))
+                : 0;
         String holder = state.holder != null && state.holder.isNative() ? state.holder.id() : "";
         return new Run(first, last, state.deliveries, state.phase.stored, delayMs, holder, state.dead);
     }
@@ -48,7 +50,12 @@ record Span(long first, long last, State state) {
      *
      * @param deadlineMs when the lock or delay ends
      */
-    record State(Phase phase, int deliveries, long deadlineMs, @Nullable Holder holder, @Nullable Dead dead) {
+    record State(
+            Phase phase,
+            int deliveries,
+            long deadlineMs,
+            @Nullable Holder holder,
+            @Nullable Dead dead) {
         static State ready(int deliveries) {
             return new State(Phase.READY, deliveries, NEVER, null, null);
         }

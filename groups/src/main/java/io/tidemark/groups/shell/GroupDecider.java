@@ -39,7 +39,12 @@ import java.util.stream.Stream;
 
 /** Binds a {@link GroupShard} to the shell. */
 record GroupDecider(
-        GroupShard shard, int maxBatchBytes, Supplier<Topics> topics, GroupMetrics metrics, ExpiryLog expiries, SavePacer saves)
+        GroupShard shard,
+        int maxBatchBytes,
+        Supplier<Topics> topics,
+        GroupMetrics metrics,
+        ExpiryLog expiries,
+        SavePacer saves)
         implements Decider<GroupEvent, Response> {
     @Override
     public GroupEvent firstEvent() {
@@ -158,7 +163,9 @@ record GroupDecider(
         } else if (response instanceof ShareResponse.Claimed claimed) {
             return claimed.state().runs().size();
         } else if (response instanceof ShareResponse.States read) {
-            return read.states().values().stream().mapToInt(state -> 2 + state.runs().size()).sum();
+            return read.states().values().stream()
+                    .mapToInt(state -> 2 + state.runs().size())
+                    .sum();
         } else if (response instanceof ShareResponse.ShareDescription group) {
             return group.members().size();
         } else if (response instanceof Listed listed) {
@@ -216,6 +223,7 @@ record GroupDecider(
 
     @Override
     public List<Long> unload() {
-        return Stream.concat(shard.unload().stream().map(Reply::token), saves.unload().stream()).toList();
+        return Stream.concat(shard.unload().stream().map(Reply::token), saves.unload().stream())
+                .toList();
     }
 }

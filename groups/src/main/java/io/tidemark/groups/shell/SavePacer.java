@@ -60,7 +60,8 @@ final class SavePacer {
         while (!held.isEmpty() && uncommittedBytes < MAX_UNCOMMITTED_BYTES) {
             // It is removed only afterwards, so that it gets a response if the decision fails.
             Decision decision = decide.apply(held.element().save());
-            long bytes = decision.records().stream().mapToLong(GroupRecord::size).sum();
+            long bytes =
+                    decision.records().stream().mapToLong(GroupRecord::size).sum();
             String group = remove().group();
             if (bytes > 0) {
                 uncommittedBytes += bytes;
@@ -86,7 +87,9 @@ final class SavePacer {
 
     /** The earlier of the shard's deadline and that of the oldest save. */
     OptionalLong deadlineMs(OptionalLong ofShard) {
-        return held.isEmpty() ? ofShard : OptionalLong.of(Math.min(held.element().untilMs(), ofShard.orElse(Long.MAX_VALUE)));
+        return held.isEmpty()
+                ? ofShard
+                : OptionalLong.of(Math.min(held.element().untilMs(), ofShard.orElse(Long.MAX_VALUE)));
     }
 
     /** Drops the held saves, and returns their tokens. */

@@ -144,7 +144,8 @@ public final class ShardLoop implements GroupCoordinator {
                         partition,
                         shard.orphans());
             }
-            return new GroupDecider(shard, fitted.maxBatchBytes(), () -> topicsByLoop.get(loop), metrics, expiries, pacers.get());
+            return new GroupDecider(
+                    shard, fitted.maxBatchBytes(), () -> topicsByLoop.get(loop), metrics, expiries, pacers.get());
         });
     }
 

@@ -27,21 +27,26 @@ public final class ShareMapper {
     }
 
     static StoredShareState toWire(long next, PackedRuns runs, List<EpochStart> epochs, long givenUp) {
-        StoredShareState.Builder wire =
-                StoredShareState.newBuilder().setNext(next).setRuns(toWire(runs)).setGivenUp(givenUp);
+        StoredShareState.Builder wire = StoredShareState.newBuilder()
+                .setNext(next)
+                .setRuns(toWire(runs))
+                .setGivenUp(givenUp);
         epochs.forEach(start -> wire.addEpochsBuilder().setEpoch(start.epoch()).setOffset(start.offset()));
         return wire.build();
     }
 
     public static StoredSharePolicy toWire(SharePolicy policy) {
-        StoredSharePolicy.Builder wire = StoredSharePolicy.newBuilder().setStart(policy.start()).setReadsCommitted(policy.readsCommitted()).setDeliveryLimit(policy.deliveryLimit());
+        StoredSharePolicy.Builder wire = StoredSharePolicy.newBuilder()
+                .setStart(policy.start())
+                .setReadsCommitted(policy.readsCommitted())
+                .setDeliveryLimit(policy.deliveryLimit());
         Optional.ofNullable(policy.deadLetters()).ifPresent(target -> wire.setDeadLetters(toWire(target)));
         return wire.build();
     }
 
     static StoredShareRuns toWire(PackedRuns runs) {
-        StoredShareRuns.Builder wire =
-                StoredShareRuns.newBuilder().setPacked(ByteString.copyFrom(runs.packed().toArray()));
+        StoredShareRuns.Builder wire = StoredShareRuns.newBuilder()
+                .setPacked(ByteString.copyFrom(runs.packed().toArray()));
         for (Label label : runs.labels()) {
             StoredShareRuns.Label.Builder each = wire.addLabelsBuilder()
                     .setDeliveries(label.deliveries())
@@ -68,7 +73,11 @@ public final class ShareMapper {
     }
 
     public static SharePolicy fromWire(StoredSharePolicy wire) {
-        return new SharePolicy(wire.getStart(), wire.hasDeadLetters() ? fromWire(wire.getDeadLetters()) : null, wire.getReadsCommitted(), wire.getDeliveryLimit());
+        return new SharePolicy(
+                wire.getStart(),
+                wire.hasDeadLetters() ? fromWire(wire.getDeadLetters()) : null,
+                wire.getReadsCommitted(),
+                wire.getDeliveryLimit());
     }
 
     static PackedRuns fromWire(StoredShareRuns wire) {
@@ -89,7 +98,8 @@ public final class ShareMapper {
 
     private static Label label(StoredShareRuns.Label wire) {
         if (wire.hasTarget()) {
-            Dead dead = new Dead(wire.getRejected() ? Cause.REJECTED : Cause.DELIVERY_LIMIT, fromWire(wire.getTarget()));
+            Dead dead =
+                    new Dead(wire.getRejected() ? Cause.REJECTED : Cause.DELIVERY_LIMIT, fromWire(wire.getTarget()));
             return new Label(wire.getDeliveries(), Status.DEAD, wire.getHolder(), dead);
         }
         return new Label(wire.getDeliveries(), wire.getHeld() ? Status.HELD : Status.AVAILABLE, wire.getHolder(), null);

@@ -89,7 +89,9 @@ final class ShareValueMapper {
 
     static Progress fromStored(StoredShareProgress stored) {
         StoredShareState state = stored.getState();
-        Bytes dropped = stored.getDropped().isEmpty() ? Bytes.EMPTY : new Bytes(stored.getDropped().toByteArray());
+        Bytes dropped = stored.getDropped().isEmpty()
+                ? Bytes.EMPTY
+                : new Bytes(stored.getDropped().toByteArray());
         return new Progress(
                 stored.getTopic(),
                 new Fence(stored.getLeaderEpoch(), stored.getClaim(), stored.getSequence()),

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random operations on a share partition and on {@link RecordModel}, which must agree after each. */
 final class RandomSharePartitionTest {
-    private static final List<Holder> MEMBERS = List.of(new Holder("kafka", false), new Holder("own", true), new Holder("other", true));
+    private static final List<Holder> MEMBERS =
+            List.of(new Holder("kafka", false), new Holder("own", true), new Holder("other", true));
 
     @Test
     void shouldAgreeWithAModelOfSingleRecords() {
@@ -66,7 +67,8 @@ final class RandomSharePartitionTest {
         Trial(Random random, SafetyRules rules) {
             this.random = random;
             this.rules = rules;
-            settings = new ShareSettings(8_000, 2 + random.nextInt(5), 5 + random.nextInt(40), 700 * random.nextInt(2), 2_000, false, true);
+            settings = new ShareSettings(
+                    8_000, 2 + random.nextInt(5), 5 + random.nextInt(40), 700 * random.nextInt(2), 2_000, false, true);
             target = random.nextBoolean() ? new DeadLetters("dlq.jobs", "", true) : null;
             model = new RecordModel(settings, target);
             partition = new SharePartition(ShareState.startingAt(0), settings, target, rules, nowMs);
@@ -128,7 +130,9 @@ final class RandomSharePartitionTest {
 
         private long someOffset() {
             List<Run> runs = model.state(nowMs).runs();
-            return runs.isEmpty() ? model.next() : runs.get(random.nextInt(runs.size())).first();
+            return runs.isEmpty()
+                    ? model.next()
+                    : runs.get(random.nextInt(runs.size())).first();
         }
 
         /** Some reads are from an earlier offset, as when the state changes during a read. */
@@ -136,7 +140,10 @@ final class RandomSharePartitionTest {
             if (model.firstAcquirable() >= 0 && random.nextInt(5) > 0) {
                 readOffset = model.firstAcquirable();
             }
-            List<Batch> read = log.stream().filter(batch -> batch.last() >= readOffset).limit(random.nextInt(8)).toList();
+            List<Batch> read = log.stream()
+                    .filter(batch -> batch.last() >= readOffset)
+                    .limit(random.nextInt(8))
+                    .toList();
             int maxRecords = random.nextInt(15);
             boolean isExact = random.nextBoolean();
 
@@ -150,9 +157,11 @@ final class RandomSharePartitionTest {
                     .isEqualTo(expected);
             assertThat(actual.batches().stream().map(read::get).toList())
                     .isEqualTo(read.stream()
-                            .filter(batch -> expected.stream().anyMatch(one -> batch.first() <= one.first() && one.first() <= batch.last()))
+                            .filter(batch -> expected.stream()
+                                    .anyMatch(one -> batch.first() <= one.first() && one.first() <= batch.last()))
                             .toList());
-            assertThat(actual.isLastAttempt()).isEqualTo(expected.stream().anyMatch(one -> one.deliveries() >= settings.deliveryLimit()));
+            assertThat(actual.isLastAttempt())
+                    .isEqualTo(expected.stream().anyMatch(one -> one.deliveries() >= settings.deliveryLimit()));
             if (!actual.isEmpty()) {
                 unsent.add(actual);
             }
@@ -160,7 +169,9 @@ final class RandomSharePartitionTest {
 
         private List<Acquired> acquireInModel(Holder member, List<Batch> read, int maxRecords, boolean isExact) {
             List<Acquired> taken = new ArrayList<>();
-            long offset = read.isEmpty() || !read.get(0).hasRecords() ? readOffset : Math.min(readOffset, read.get(0).first());
+            long offset = read.isEmpty() || !read.get(0).hasRecords()
+                    ? readOffset
+                    : Math.min(readOffset, read.get(0).first());
             for (Batch batch : read) {
                 if (taken.size() >= maxRecords || offset > model.next()) {
                     break;
@@ -210,7 +221,8 @@ final class RandomSharePartitionTest {
             } while (random.nextInt(3) == 0);
             boolean isAllowed = ranges.stream().allMatch(range -> model.allows(member, range));
 
-            assertThat(partition.acknowledge(member.id(), ranges, nowMs)).isEqualTo(isAllowed ? Verdict.APPLIED : Verdict.NOT_HELD);
+            assertThat(partition.acknowledge(member.id(), ranges, nowMs))
+                    .isEqualTo(isAllowed ? Verdict.APPLIED : Verdict.NOT_HELD);
 
             if (isAllowed) {
                 ranges.forEach(range -> model.apply(range, nowMs));
@@ -222,10 +234,12 @@ final class RandomSharePartitionTest {
             List<Run> records = new ArrayList<>();
             for (Run run : actual.runs()) {
                 for (long offset = run.first(); offset <= run.last(); offset++) {
-                    records.add(new Run(offset, offset, run.deliveries(), run.status(), run.delayMs(), run.holder(), run.dead()));
+                    records.add(new Run(
+                            offset, offset, run.deliveries(), run.status(), run.delayMs(), run.holder(), run.dead()));
                 }
             }
-            assertThat(new ShareState(actual.next(), records, List.of(), actual.givenUp())).isEqualTo(model.state(nowMs));
+            assertThat(new ShareState(actual.next(), records, List.of(), actual.givenUp()))
+                    .isEqualTo(model.state(nowMs));
             Read read = partition.nextRead();
             assertThat(read == null ? -1 : read.offset()).isEqualTo(model.firstAcquirable());
             assertThat(partition.nextDeadlineMs()).isEqualTo(model.deadlineMs());

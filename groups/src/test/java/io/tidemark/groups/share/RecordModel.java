@@ -62,7 +62,8 @@ final class RecordModel {
 
     /** With a run for each record, and no epochs. */
     ShareState state(long nowMs) {
-        return new ShareState(next, items.values().stream().map(item -> item.toRun(nowMs)).toList(), List.of(), givenUp);
+        return new ShareState(
+                next, items.values().stream().map(item -> item.toRun(nowMs)).toList(), List.of(), givenUp);
     }
 
     long removed() {
@@ -106,7 +107,9 @@ final class RecordModel {
     }
 
     boolean allows(Holder member, Acknowledgement range) {
-        return range.last() < next && in(range.first(), range.last()).stream().allMatch(item -> item.dead != null || item.isLockedBy(member));
+        return range.last() < next
+                && in(range.first(), range.last()).stream()
+                        .allMatch(item -> item.dead != null || item.isLockedBy(member));
     }
 
     void apply(Acknowledgement range, long nowMs) {
@@ -169,7 +172,8 @@ final class RecordModel {
     }
 
     private void fail(Item item, int askedMs, long nowMs) {
-        long backoffMs = (long) Math.min(settings.maxBackoffMs(), settings.backoffMs() * Math.pow(2, item.deliveries - 1));
+        long backoffMs =
+                (long) Math.min(settings.maxBackoffMs(), settings.backoffMs() * Math.pow(2, item.deliveries - 1));
         long delayMs = askedMs < 0 ? backoffMs : askedMs;
         if (item.deliveries >= settings.deliveryLimit()) {
             giveUp(item, Cause.DELIVERY_LIMIT);

@@ -34,13 +34,16 @@ final class ShareEpochsTest {
 
         assertThat(state.next()).isEqualTo(common);
         assertThat(state.runs().stream().mapToLong(Run::size).sum()).isEqualTo(common);
-        assertThat(state.epochs()).isEqualTo(afterReading(read.substring(0, (int) common)).epochs());
+        assertThat(state.epochs())
+                .isEqualTo(afterReading(read.substring(0, (int) common)).epochs());
     }
 
     @Test
     void shouldOnlyClampAPositionWithoutAnEpoch() {
-        assertThat(reconcile(ShareState.startingAt(2), "abc", SafetyRules.ALL).next()).isEqualTo(2);
-        assertThat(reconcile(ShareState.startingAt(9), "abc", SafetyRules.ALL).next()).isEqualTo(3);
+        assertThat(reconcile(ShareState.startingAt(2), "abc", SafetyRules.ALL).next())
+                .isEqualTo(2);
+        assertThat(reconcile(ShareState.startingAt(9), "abc", SafetyRules.ALL).next())
+                .isEqualTo(3);
     }
 
     @Test
@@ -53,12 +56,17 @@ final class ShareEpochsTest {
 
     @Test
     void shouldSkipNewRecordsWithThePlantedFault() {
-        assertThat(reconcile(afterReading("aaa"), "abbb", SafetyRules.without(SafetyRule.CLAIM_CHECKS_EPOCH)).next()).isEqualTo(3);
+        assertThat(reconcile(afterReading("aaa"), "abbb", SafetyRules.without(SafetyRule.CLAIM_CHECKS_EPOCH))
+                        .next())
+                .isEqualTo(3);
     }
 
     private static ShareState afterReading(String log) {
-        SharePartition partition = new SharePartition(ShareState.startingAt(0), ShareSettings.DEFAULTS, null, SafetyRules.ALL, 0);
-        List<Batch> batches = IntStream.range(0, log.length()).mapToObj(offset -> new Batch(offset, offset, log.charAt(offset), true)).toList();
+        SharePartition partition =
+                new SharePartition(ShareState.startingAt(0), ShareSettings.DEFAULTS, null, SafetyRules.ALL, 0);
+        List<Batch> batches = IntStream.range(0, log.length())
+                .mapToObj(offset -> new Batch(offset, offset, log.charAt(offset), true))
+                .toList();
         partition.acquire(new Holder("a", false), 0, batches, 100, true);
         return partition.state(0);
     }

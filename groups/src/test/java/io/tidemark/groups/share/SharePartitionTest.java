@@ -60,7 +60,8 @@ final class SharePartitionTest {
     void shouldNotApplyTheAcceptOfATruncatedRecordToItsSuccessor() {
         fetch(A, 4);
         log = List.of(new Batch(0, 1, 0, true), new Batch(2, 9, 1, true));
-        partition = claim(ShareEpochs.reconcile(partition.state(0), epoch -> Optional.of(new ShareEpochs.End(0, 2)), 10, SafetyRules.ALL));
+        partition = claim(ShareEpochs.reconcile(
+                partition.state(0), epoch -> Optional.of(new ShareEpochs.End(0, 2)), 10, SafetyRules.ALL));
         fetch(A, 4);
 
         assertThat(acceptInEpoch(0, 3, 0)).isEqualTo(Verdict.NOT_HELD);
@@ -70,7 +71,8 @@ final class SharePartitionTest {
     }
 
     private Verdict acceptInEpoch(long first, long last, int epoch) {
-        return partition.acknowledge(A.id(), List.of(new Acknowledgement(first, last, ACCEPT, Acknowledgement.QUEUE_DELAY, epoch)), 0);
+        return partition.acknowledge(
+                A.id(), List.of(new Acknowledgement(first, last, ACCEPT, Acknowledgement.QUEUE_DELAY, epoch)), 0);
     }
 
     // KAFKA-19859
@@ -142,7 +144,8 @@ final class SharePartitionTest {
         assertThat(afterAGoodOne(new Acknowledgement(1, 2, ACCEPT))).isEqualTo(Verdict.MALFORMED);
         assertThat(afterAGoodOne(new Acknowledgement(5, 4, ACCEPT))).isEqualTo(Verdict.MALFORMED);
         assertThat(afterAGoodOne(new Acknowledgement(2, 2, RELEASE, -2))).isEqualTo(Verdict.MALFORMED);
-        assertThat(afterAGoodOne(new Acknowledgement(2, Long.MAX_VALUE, ACCEPT))).isEqualTo(Verdict.NOT_HELD);
+        assertThat(afterAGoodOne(new Acknowledgement(2, Long.MAX_VALUE, ACCEPT)))
+                .isEqualTo(Verdict.NOT_HELD);
         assertThat(afterAGoodOne(new Acknowledgement(2, 2, RENEW))).isEqualTo(Verdict.RENEWAL_DISABLED);
         assertThat(acknowledge(A, -1, 2, ACCEPT)).isEqualTo(Verdict.MALFORMED);
 
@@ -171,7 +174,9 @@ final class SharePartitionTest {
         partition.configure(ShareSettings.DEFAULTS, null);
 
         assertThat(partition.dead(9)).extracting(Run::dead).containsExactly(new Dead(Cause.REJECTED, other));
-        assertThat(claim(partition.state(0)).dead(9)).extracting(Run::dead).containsExactly(new Dead(Cause.REJECTED, TARGET));
+        assertThat(claim(partition.state(0)).dead(9))
+                .extracting(Run::dead)
+                .containsExactly(new Dead(Cause.REJECTED, TARGET));
     }
 
     @Test

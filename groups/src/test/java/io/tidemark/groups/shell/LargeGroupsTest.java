@@ -90,7 +90,10 @@ final class LargeGroupsTest {
         beat("m", 0, false, new TreeSet<>());
         join("", 30, NAMES);
 
-        assertThat(((ConsumerDescription) describe()).members().values().stream().filter(each -> each.isGuest()).count())
+        assertThat(((ConsumerDescription) describe())
+                        .members().values().stream()
+                                .filter(each -> each.isGuest())
+                                .count())
                 .isEqualTo(31);
         assertThat(lists()).isEqualTo(1);
         assertSameAfterFailover(6 << 20);

@@ -41,12 +41,14 @@ final class SavePacerTest {
         SortedMap<PartitionId, Claimed> claims = new TreeMap<>();
         for (int p = 0; p < partitions; p++) {
             PartitionId partition = new PartitionId(TestCoordinator.ORDERS, p);
-            claims.put(partition, (Claimed) broker.send(t -> new Claim(t, "queue", partition, 0)).get(0));
+            claims.put(partition, (Claimed)
+                    broker.send(t -> new Claim(t, "queue", partition, 0)).get(0));
         }
         broker.log.isHolding = true;
         for (int i = 0; i < times; i++) {
             claims.forEach((partition, claimed) -> broker.coordinator.submit(
-                    new Save(broker.coordinator.newToken(), "queue", partition, claimed.claim(), 1, SCATTERED), responses::add));
+                    new Save(broker.coordinator.newToken(), "queue", partition, claimed.claim(), 1, SCATTERED),
+                    responses::add));
         }
         broker.loops.runAll();
     }

@@ -119,7 +119,8 @@ final class Kdc implements AutoCloseable {
     }
 
     static Subject logIn(String name, Path keytab) throws LoginException {
-        return logIn(Map.of("useKeyTab", "true", "doNotPrompt", "true", "keyTab", keytab.toString(), "principal", name));
+        return logIn(
+                Map.of("useKeyTab", "true", "doNotPrompt", "true", "keyTab", keytab.toString(), "principal", name));
     }
 
     private static Subject logIn(Map<String, String> options) throws LoginException {
@@ -139,10 +140,14 @@ final class Kdc implements AutoCloseable {
     /** The settings of a Java client or a link; the caller may add to them. */
     static Map<String, Object> client(String bootstrap, String name, Path keytab) {
         return new HashMap<>(Map.of(
-                "bootstrap.servers", bootstrap,
-                "security.protocol", "SASL_PLAINTEXT",
-                "sasl.kerberos.service.name", "kafka",
-                "sasl.jaas.config", jaas(name, keytab)));
+                "bootstrap.servers",
+                bootstrap,
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.kerberos.service.name",
+                "kafka",
+                "sasl.jaas.config",
+                jaas(name, keytab)));
     }
 
     void stop() throws KrbException {
@@ -154,7 +159,8 @@ final class Kdc implements AutoCloseable {
 
     @Override
     public void close() throws KrbException {
-        earlierConf.ifPresentOrElse(conf -> System.setProperty(CONF_PROPERTY, conf), () -> System.clearProperty(CONF_PROPERTY));
+        earlierConf.ifPresentOrElse(
+                conf -> System.setProperty(CONF_PROPERTY, conf), () -> System.clearProperty(CONF_PROPERTY));
         refreshJdk();
         stop();
     }

@@ -85,7 +85,10 @@ final class KerberosIT {
         cluster = TidemarkCluster.builder()
                 .set("tls.cert.file", authority.broker(1).toString())
                 .set("tls.ca.file", authority.ca().toString())
-                .set("zookeeper.digest.file", Files.writeString(directory.resolve("digest"), "tidemark:secret").toString())
+                .set(
+                        "zookeeper.digest.file",
+                        Files.writeString(directory.resolve("digest"), "tidemark:secret")
+                                .toString())
                 .set("acl.enable", "true")
                 .set("acl.super.users", "admin")
                 .set("mirror.sources.dir", directory.toString())
@@ -96,7 +99,12 @@ final class KerberosIT {
                 .start();
         address = cluster.kafkaBootstrap("INSIDE");
         operator = new Operator(List.of(
-                "-b", cluster.bootstrap(), "--tls-ca", authority.ca().toString(), "--tls-cert", authority.client("admin").toString()));
+                "-b",
+                cluster.bootstrap(),
+                "--tls-ca",
+                authority.ca().toString(),
+                "--tls-cert",
+                authority.client("admin").toString()));
         cluster.createTopic("granted", 1);
         cluster.createTopic("hidden", 1);
         try (Admin admin = Admin.create(Kdc.client(address, "admin", kdc.create("admin.keytab", "admin")))) {
@@ -134,7 +142,13 @@ final class KerberosIT {
     void shouldLogInTheOldestJavaClient() throws IOException {
         String settings = Operator.writeSource(directory, "oldest", app()).toString();
         List<String> command = new ArrayList<>(Clients.kafka(
-                Clients.OLDEST, "org.apache.kafka.tools.TopicCommand", "--bootstrap-server", address, "--command-config", settings, "--list"));
+                Clients.OLDEST,
+                "org.apache.kafka.tools.TopicCommand",
+                "--bootstrap-server",
+                address,
+                "--command-config",
+                settings,
+                "--list"));
         command.add(1, "-D" + Kdc.CONF_PROPERTY + "=" + kdc.conf());
 
         assertThat(Program.run(command).succeeded().lines()).containsExactly("granted");
@@ -145,7 +159,14 @@ final class KerberosIT {
         String probe = "command -v kcat && ls /usr/lib/*/sasl2/libgssapiv2.so";
         Clients.require(Program.run(List.of("sh", "-c", probe)).status() == 0, "kcat with GSSAPI");
 
-        assertThat(runAsApp("kcat", "-L", "-m60", "-b", address, "-Xsecurity.protocol=SASL_PLAINTEXT", "-Xsasl.kerberos.min.time.before.relogin=0"))
+        assertThat(runAsApp(
+                        "kcat",
+                        "-L",
+                        "-m60",
+                        "-b",
+                        address,
+                        "-Xsecurity.protocol=SASL_PLAINTEXT",
+                        "-Xsasl.kerberos.min.time.before.relogin=0"))
                 .contains("granted")
                 .doesNotContain("hidden");
     }
@@ -154,17 +175,23 @@ final class KerberosIT {
     @Test
     void shouldLogInKafkaPythonWithBareTokens() throws Exception {
         String python = "/usr/bin/python3";
-        Clients.require(Program.run(List.of("sh", "-c", python + " -c 'import kafka, gssapi'")).status() == 0, "kafka-python with GSSAPI");
-        Path script = Path.of(KerberosIT.class.getResource("/sasl/kafka-python-kerberos.py").toURI());
+        Clients.require(
+                Program.run(List.of("sh", "-c", python + " -c 'import kafka, gssapi'"))
+                                .status()
+                        == 0,
+                "kafka-python with GSSAPI");
+        Path script = Path.of(
+                KerberosIT.class.getResource("/sasl/kafka-python-kerberos.py").toURI());
 
         assertThat(runAsApp(python, "-B", script.toString(), address).lines()).containsExactly("granted");
     }
 
     /** MIT's library gets its own tickets with a client's keytab. */
     private String runAsApp(String... command) {
-        Stream<String> environment =
-                Stream.of("env", "KRB5_CONFIG=" + kdc.conf(), "KRB5_CLIENT_KTNAME=" + clientKeytab, "KRB5CCNAME=MEMORY:app");
-        return Program.run(Stream.concat(environment, Stream.of(command)).toList()).succeeded();
+        Stream<String> environment = Stream.of(
+                "env", "KRB5_CONFIG=" + kdc.conf(), "KRB5_CLIENT_KTNAME=" + clientKeytab, "KRB5CCNAME=MEMORY:app");
+        return Program.run(Stream.concat(environment, Stream.of(command)).toList())
+                .succeeded();
     }
 
     @Test
@@ -176,9 +203,14 @@ final class KerberosIT {
     @Test
     void shouldRefuseATicketForAnotherServiceOfTheKeytabEvenUnderAnotherLabel() throws Exception {
         byte[] token = RawLogin.firstToken(RawLogin.client("other/localhost"), Kdc.logIn(APP, clientKeytab));
-        byte[] relabelled = new String(token, ISO_8859_1).replace("other", "kafka").replace("localhost", "elsewhere").getBytes(ISO_8859_1);
+        byte[] relabelled = new String(token, ISO_8859_1)
+                .replace("other", "kafka")
+                .replace("localhost", "elsewhere")
+                .getBytes(ISO_8859_1);
 
-        assertRefused(() -> send(token), "the ticket is for other/localhost@TIDEMARK.TEST, for which this listener has no key");
+        assertRefused(
+                () -> send(token),
+                "the ticket is for other/localhost@TIDEMARK.TEST, for which this listener has no key");
         assertRefused(() -> send(relabelled), "the ticket is for kafka/elsewhere@");
     }
 
@@ -187,7 +219,8 @@ final class KerberosIT {
         "ann, FOREIGN.TEST, 0, ann@FOREIGN.TEST is not accepted: no rule",
         "ann, TIDEMARK.TEST, -2, the ticket has expired"
     })
-    void shouldRefuseAForeignOrExpiredTicket(String name, String realm, int startsInHours, String cause) throws Exception {
+    void shouldRefuseAForeignOrExpiredTicket(String name, String realm, int startsInHours, String cause)
+            throws Exception {
         Subject holder = new MadeTicket(kdc, name, realm, startsInHours, 1).holder();
 
         assertRefused(() -> RawLogin.logIn(address, holder, SERVICE), cause);
@@ -197,7 +230,8 @@ final class KerberosIT {
     void shouldRefuseABrokersName() throws Exception {
         Subject holder = new MadeTicket(kdc, "broker/1", Kdc.REALM, 0, 1).holder();
 
-        assertLogged(() -> RawLogin.logIn(address, holder, SERVICE), SaslException.class, "may not have a broker's name");
+        assertLogged(
+                () -> RawLogin.logIn(address, holder, SERVICE), SaslException.class, "may not have a broker's name");
     }
 
     @Test
@@ -226,7 +260,8 @@ final class KerberosIT {
         assertRefused(() -> send(Arrays.copyOf(token, token.length / 2)), "holds no Kerberos ticket");
         try (RawLogin login = new RawLogin(address)) {
             login.send(token);
-            assertThatThrownBy(() -> login.send(new byte[0])).hasMessageContaining("the exchange after the ticket has failed");
+            assertThatThrownBy(() -> login.send(new byte[0]))
+                    .hasMessageContaining("the exchange after the ticket has failed");
         }
     }
 
@@ -266,7 +301,8 @@ final class KerberosIT {
         try {
             RawLogin.logIn(address, Kdc.logIn(APP, clientKeytab), SERVICE);
 
-            assertThat(operator.run("cluster health -o json").out()).contains("keytab-unusable", "a restart would fail");
+            assertThat(operator.run("cluster health -o json").out())
+                    .contains("keytab-unusable", "a restart would fail");
         } finally {
             Files.move(away, keytab);
         }
@@ -279,13 +315,17 @@ final class KerberosIT {
         Program refused = checkConfig(clientKeytab);
 
         assertThat(warned.succeeded()).contains("is valid");
-        assertThat(warned.err().lines()).singleElement().asString().contains("advertises 127.0.0.2", "no key for kafka/127.0.0.2");
+        assertThat(warned.err().lines())
+                .singleElement()
+                .asString()
+                .contains("advertises 127.0.0.2", "no key for kafka/127.0.0.2");
         assertThat(refused.status()).isEqualTo(78);
         assertThat(refused.err()).contains("no key for kafka/HOST");
     }
 
     private Program checkConfig(Path named) throws IOException {
-        Path file = Files.writeString(directory.resolve("checked.conf"), """
+        Path file = Files.writeString(
+                directory.resolve("checked.conf"), """
                 broker.id=1
                 log.dirs=%s
                 zookeeper.connect=127.0.0.1:1
@@ -293,7 +333,11 @@ final class KerberosIT {
                 sasl.enabled.mechanisms=GSSAPI
                 listener.name.sasl_plaintext.gssapi.sasl.jaas.config=%s
                 """.formatted(directory.resolve("data"), Kdc.jaas(SERVICE, named)));
-        return Program.run(List.of(System.getProperty("tidemark.home") + "/bin/tidemark-server", "--config", file.toString(), "--check-config"));
+        return Program.run(List.of(
+                System.getProperty("tidemark.home") + "/bin/tidemark-server",
+                "--config",
+                file.toString(),
+                "--check-config"));
     }
 
     @Test
@@ -310,7 +354,8 @@ final class KerberosIT {
         Map<String, Object> otherService = app();
         otherService.put("sasl.kerberos.service.name", "other");
 
-        assertThat(check("keyless", Kdc.client(address, "ann", clientKeytab))).contains("no usable key for the principal");
+        assertThat(check("keyless", Kdc.client(address, "ann", clientKeytab)))
+                .contains("no usable key for the principal");
         assertThat(check("unknown", unknownService)).contains("the KDC gives no ticket for the host localhost");
         assertThat(check("other", otherService)).contains("The source says", "other/localhost");
     }
@@ -361,7 +406,8 @@ final class KerberosIT {
     /** The broker limits its lines in a second, so the client may have to try again. */
     private void awaitLine(ThrowingCallable login, String text) {
         await(text).pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(() -> {
-            boolean isLogged = log.list.stream().anyMatch(line -> line.getFormattedMessage().contains(text));
+            boolean isLogged = log.list.stream()
+                    .anyMatch(line -> line.getFormattedMessage().contains(text));
             if (!isLogged) {
                 assertThatThrownBy(login).isInstanceOf(IOException.class);
             }

@@ -55,7 +55,8 @@ final class KerberosPeerIT {
                 Map.of(
                         "sasl.enabled.mechanisms", "GSSAPI",
                         "sasl.kerberos.service.name", "kafka",
-                        "listener.name.sasl_plaintext.gssapi.sasl.jaas.config", Kdc.jaas(SERVICE, keytab).replace(";", " isInitiator=false;"),
+                        "listener.name.sasl_plaintext.gssapi.sasl.jaas.config",
+                                Kdc.jaas(SERVICE, keytab).replace(";", " isInitiator=false;"),
                         "connections.max.reauth.ms", Integer.toString(maxSessionMs),
                         // With the default of 50, a burst would measure how TCP repeats a SYN.
                         "socket.listen.backlog.size", "1024",
@@ -71,13 +72,20 @@ final class KerberosPeerIT {
             Path keytab = kdc.create("mirror.keytab", "mirror");
             assertThat(Kdc.logIn("mirror", keytab).getPrivateCredentials(KerberosTicket.class))
                     .singleElement()
-                    .satisfies(ticket -> assertThat(ticket.getEndTime()).isBefore(Instant.now().plus(LIFETIME).plusSeconds(1)));
+                    .satisfies(ticket -> assertThat(ticket.getEndTime())
+                            .isBefore(Instant.now().plus(LIFETIME).plusSeconds(1)));
             try (KafkaCluster kafka = kafka(kdc, kdc.createBroker(), 3_000, 1);
                     Admin source = kafka.admin();
-                    var tidemark = io.tidemark.testkit.TidemarkCluster.builder().set("mirror.sources.dir", directory.toString()).start()) {
-                source.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+                    var tidemark = io.tidemark.testkit.TidemarkCluster.builder()
+                            .set("mirror.sources.dir", directory.toString())
+                            .start()) {
+                source.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                        .all()
+                        .get();
                 Operator.writeSource(directory, "old", Kdc.client(kafka.scramBootstrap(), "mirror", keytab));
-                Operator.at(tidemark.bootstrap()).run("mirror create old --topics orders").succeeded();
+                Operator.at(tidemark.bootstrap())
+                        .run("mirror create old --topics orders")
+                        .succeeded();
                 copy(kafka.bootstrap(), tidemark.kafkaBootstrap());
             }
         }
@@ -85,16 +93,26 @@ final class KerberosPeerIT {
 
     private static void copy(String from, String to) throws Exception {
         TopicPartition partition = new TopicPartition("orders", 0);
-        try (var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", from), new StringSerializer(), new StringSerializer());
+        try (var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", from),
+                        new StringSerializer(),
+                        new StringSerializer());
                 Admin here = Admin.create(Map.<String, Object>of("bootstrap.servers", to))) {
-            Patience.until("the mirror exists", () -> here.listTopics().names().get().contains("orders"));
+            Patience.until(
+                    "the mirror exists", () -> here.listTopics().names().get().contains("orders"));
             long endNs = System.nanoTime() + 3 * LIFETIME.toNanos();
             while (System.nanoTime() - endNs < 0) {
-                long offset = producer.send(new ProducerRecord<>("orders", "order")).get().offset();
+                long offset = producer.send(new ProducerRecord<>("orders", "order"))
+                        .get()
+                        .offset();
                 await("the copy of offset " + offset)
                         .pollInterval(Duration.ofMillis(500))
                         .atMost(LIFETIME)
-                        .until(() -> here.listOffsets(Map.of(partition, OffsetSpec.latest())).partitionResult(partition).get().offset() == offset + 1);
+                        .until(() -> here.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                                        .partitionResult(partition)
+                                        .get()
+                                        .offset()
+                                == offset + 1);
             }
         }
     }

@@ -96,6 +96,10 @@ final class MadeTicket {
         byte[] body = request.encode();
         byte[] mechanismAndId = HexFormat.of().parseHex("06092a864886f7120102020100");
         int length = mechanismAndId.length + body.length;
-        return ByteBuffer.allocate(Integer.BYTES + length).putInt(0x6082_0000 | length).put(mechanismAndId).put(body).array();
+        return ByteBuffer.allocate(Integer.BYTES + length)
+                .putInt(0x6082_0000 | length)
+                .put(mechanismAndId)
+                .put(body)
+                .array();
     }
 }

@@ -30,7 +30,8 @@ final class RawLogin implements AutoCloseable {
         Endpoint broker = Endpoint.parse(address);
         socket = new Socket(broker.host(), broker.port());
         socket.setSoTimeout(60_000);
-        assertThat(call(SASL_HANDSHAKE, "\0\6GSSAPI".getBytes(UTF_8)).readShort()).isZero();
+        assertThat(call(SASL_HANDSHAKE, "\0\6GSSAPI".getBytes(UTF_8)).readShort())
+                .isZero();
     }
 
     /** A whole login, which asks in vain to act as a broker. */
@@ -54,7 +55,11 @@ final class RawLogin implements AutoCloseable {
 
     byte[] send(byte[] token) throws IOException {
         DataInputStream response = call(
-                SASL_AUTHENTICATE, ByteBuffer.allocate(Integer.BYTES + token.length).putInt(token.length).put(token).array());
+                SASL_AUTHENTICATE,
+                ByteBuffer.allocate(Integer.BYTES + token.length)
+                        .putInt(token.length)
+                        .put(token)
+                        .array());
         short error = response.readShort();
         String message = new String(response.readNBytes(Math.max(0, response.readShort())), UTF_8);
         if (error != 0) {
@@ -65,7 +70,11 @@ final class RawLogin implements AutoCloseable {
 
     private DataInputStream call(short api, byte[] body) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + HEADER_BYTES + body.length);
-        frame.putInt(HEADER_BYTES + body.length).putShort(api).putShort((short) 1).putInt(api).putShort((short) 0);
+        frame.putInt(HEADER_BYTES + body.length)
+                .putShort(api)
+                .putShort((short) 1)
+                .putInt(api)
+                .putShort((short) 0);
         socket.getOutputStream().write(frame.put(body).array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
         DataInputStream response = new DataInputStream(new ByteArrayInputStream(in.readNBytes(in.readInt())));

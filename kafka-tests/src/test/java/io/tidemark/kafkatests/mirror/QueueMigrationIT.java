@@ -76,7 +76,8 @@ final class QueueMigrationIT {
             operator(west).run("mirror promote old --yes").succeeded();
             produce(west, 60, 70);
             Operator.writeSource(sources(), "west", Map.of("bootstrap.servers", west.bootstrap()));
-            assertThat(operator(east).run("mirror reverse west" + save).succeeded()).contains("the groups " + QUEUE);
+            assertThat(operator(east).run("mirror reverse west" + save).succeeded())
+                    .contains("the groups " + QUEUE);
             assertDelivers(east, jobs(60, 70));
         }
     }
@@ -94,17 +95,25 @@ final class QueueMigrationIT {
                         .contains("first unfinished record", "share.auto.offset.reset=earliest is not copied");
                 operator.run("mirror create old --topics jobs").succeeded();
                 until("the starts are copied", () -> starts(target).equals(starts(source)));
-                until("the new member waits", () -> moved.work().isEmpty()
-                        && operator.run("mirror status old").out().contains("still has members at the source"));
+                until(
+                        "the new member waits",
+                        () -> moved.work().isEmpty()
+                                && operator.run("mirror status old").out().contains("still has members at the source"));
                 produce(source, 20, 40);
                 until("the source has delivered more", () -> old.work().size() == 39);
                 produce(source, 40, 60);
                 assertThat(moved.work()).isEmpty();
             }
-            // Kafka stores a start offset only with the next acknowledgement, so it may be below the first unfinished job.
+            // Kafka stores a start offset only with the next acknowledgement, so it may be below the first unfinished
+            // job.
             Map<Integer, Long> starts = starts(source);
-            List<Integer> expected = jobs(0, 60).stream().filter(job -> job / 2 >= starts.get(job % 2)).toList();
-            assertThat(expected).contains(UNFINISHED).containsAll(jobs(40, 60)).doesNotContainAnyElementsOf(jobs(0, 20));
+            List<Integer> expected = jobs(0, 60).stream()
+                    .filter(job -> job / 2 >= starts.get(job % 2))
+                    .toList();
+            assertThat(expected)
+                    .contains(UNFINISHED)
+                    .containsAll(jobs(40, 60))
+                    .doesNotContainAnyElementsOf(jobs(0, 20));
             moved.assertGets(expected);
         }
         assertThat(starts(target)).isEqualTo(Map.of(0, 30L, 1, 30L));
@@ -113,8 +122,12 @@ final class QueueMigrationIT {
     private static void createQueue(Cluster cluster) throws Exception {
         try (Admin admin = cluster.admin()) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 2, (short) 1))).all().get();
-            var earliest = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, QUEUE), List.of(earliest))).all().get();
+            var earliest =
+                    new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, QUEUE), List.of(earliest)))
+                    .all()
+                    .get();
         }
     }
 
@@ -137,7 +150,9 @@ final class QueueMigrationIT {
 
     private static void produce(Cluster cluster, int from, int until) throws Exception {
         try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()), new IntegerSerializer(), new IntegerSerializer())) {
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
+                new IntegerSerializer(),
+                new IntegerSerializer())) {
             for (int job : jobs(from, until)) {
                 producer.send(new ProducerRecord<>(TOPIC, job % 2, job, job)).get();
             }
@@ -150,7 +165,9 @@ final class QueueMigrationIT {
 
     private TidemarkCluster tidemark(String name) throws Exception {
         return new TidemarkCluster(
-                directory.resolve(name), 1, Map.of("mirror.sources.dir", sources().toString(), "offsets.topic.num.partitions", "1"));
+                directory.resolve(name),
+                1,
+                Map.of("mirror.sources.dir", sources().toString(), "offsets.topic.num.partitions", "1"));
     }
 
     private Path sources() throws Exception {
@@ -170,7 +187,13 @@ final class QueueMigrationIT {
         Worker(Cluster cluster, int held) {
             this.held = held;
             consumer = new KafkaShareConsumer<>(
-                    Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "group.id", QUEUE, "share.acknowledgement.mode", "explicit"),
+                    Map.<String, Object>of(
+                            "bootstrap.servers",
+                            cluster.bootstrap(),
+                            "group.id",
+                            QUEUE,
+                            "share.acknowledgement.mode",
+                            "explicit"),
                     new IntegerDeserializer(),
                     new IntegerDeserializer());
         }

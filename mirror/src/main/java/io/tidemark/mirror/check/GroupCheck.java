@@ -38,7 +38,8 @@ record GroupCheck(Inspection inspection, Consumer<String> onGroup) {
 
     private void judgeType(ListGroupsMessages.Group group) {
         if (hasType(group, "streams")) {
-            String text = "the streams protocol does not exist here; run these applications with group.protocol=classic";
+            String text =
+                    "the streams protocol does not exist here; run these applications with group.protocol=classic";
             inspection.findings().addGroup(Verdict.WARNING, Area.GROUPS, text, group.groupId());
         }
     }
@@ -48,7 +49,10 @@ record GroupCheck(Inspection inspection, Consumer<String> onGroup) {
     }
 
     private CompletableFuture<Void> inspect(int broker, List<ListGroupsMessages.Group> groups) {
-        List<String> queues = groups.stream().filter(group -> hasType(group, "share")).map(ListGroupsMessages.Group::groupId).toList();
+        List<String> queues = groups.stream()
+                .filter(group -> hasType(group, "share"))
+                .map(ListGroupsMessages.Group::groupId)
+                .toList();
         return new QueueCheck(inspection).run(broker, queues).thenCompose(done -> describe(broker, groups));
     }
 

@@ -22,7 +22,11 @@ record QueueCheck(Inspection inspection) {
         }
         queues.forEach(this::explain);
         var request = new DescribeConfigsMessages.Request(
-                queues.stream().map(queue -> new Resource(GROUP_RESOURCE, queue, null)).toList(), false, false);
+                queues.stream()
+                        .map(queue -> new Resource(GROUP_RESOURCE, queue, null))
+                        .toList(),
+                false,
+                false);
         return inspection.orUnknown(
                 Area.GROUPS,
                 "the settings of queues",
@@ -34,11 +38,15 @@ record QueueCheck(Inspection inspection) {
 
     private void explain(String queue) {
         if (!inspection.target().room().hasQueues()) {
-            warn(queue, "queues (share groups) are not copied below storage format " + StorageFormat.QUEUES
-                    + "; run: tidemark cluster upgrade-format");
+            warn(
+                    queue,
+                    "queues (share groups) are not copied below storage format " + StorageFormat.QUEUES
+                            + "; run: tidemark cluster upgrade-format");
         }
-        warn(queue, "a queue (a share group) continues at or before its first unfinished record in each partition:"
-                + " finished records from there on are delivered again, and delivery counts begin anew");
+        warn(
+                queue,
+                "a queue (a share group) continues at or before its first unfinished record in each partition:"
+                        + " finished records from there on are delivered again, and delivery counts begin anew");
     }
 
     private void judge(ResourceResult result) {
@@ -47,7 +55,10 @@ record QueueCheck(Inspection inspection) {
             String reason = result.errorCode() == KafkaError.GROUP_AUTHORIZATION_FAILED
                     ? "the link's user lacks DESCRIBE_CONFIGS on the group"
                     : "the source responds with " + result.errorCode();
-            inspection.findings().addGroup(Verdict.UNKNOWN, Area.GROUPS, "a queue's settings, which are not copied: " + reason, queue);
+            inspection
+                    .findings()
+                    .addGroup(
+                            Verdict.UNKNOWN, Area.GROUPS, "a queue's settings, which are not copied: " + reason, queue);
             return;
         }
         result.configs().stream()
@@ -61,9 +72,14 @@ record QueueCheck(Inspection inspection) {
         if (value == null || value.isEmpty()) {
             return;
         }
-        warn(queue, setting.name() + "=" + value + " is not copied; set it with tidemark config set group before the queue moves");
+        warn(
+                queue,
+                setting.name() + "=" + value
+                        + " is not copied; set it with tidemark config set group before the queue moves");
         if (setting.name().equals(DEAD_LETTER_TOPIC) && inspection.scope().hasTopic(value)) {
-            warn(queue, "its dead-letter topic is in the link's scope, so dead letters wait here until that is promoted");
+            warn(
+                    queue,
+                    "its dead-letter topic is in the link's scope, so dead letters wait here until that is promoted");
         }
     }
 

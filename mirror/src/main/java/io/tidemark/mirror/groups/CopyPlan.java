@@ -170,8 +170,9 @@ final class CopyPlan {
     private void addUnknownStart(PartitionState state, long end) {
         offsets.put(state.partition(), new Position(state.topicId(), GroupCopy.UNKNOWN_START, -1, ""));
         if (end > 0 && unknownStart.isEmpty() && source.gap().isEmpty()) {
-            unknownStart = Optional.of("the source has no start offset of the queue in " + state.partition()
-                    + "; set one there, or mirror move-group --force takes the last copied one, or else the first record");
+            unknownStart = Optional.of(
+                    "the source has no start offset of the queue in " + state.partition()
+                            + "; set one there, or mirror move-group --force takes the last copied one, or else the first record");
         }
     }
 

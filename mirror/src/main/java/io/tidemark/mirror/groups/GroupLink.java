@@ -75,14 +75,19 @@ final class GroupLink {
                                         .thenCompose(offsets ->
                                                 copied(Optional.of(group)).thenCompose(stored -> plan(offsets, stored)))
                                         .thenCompose(plans -> sighting(
-                                                broker, group, standing.activity(), Objects.requireNonNull(plans.get(group))))));
+                                                broker,
+                                                group,
+                                                standing.activity(),
+                                                Objects.requireNonNull(plans.get(group))))));
     }
 
     private CompletableFuture<Sighting> sighting(int broker, String group, Activity activity, CopyPlan plan) {
         // It has offsets, so it exists, under a protocol that only the list shows, such as that of KIP-1071.
         CompletableFuture<Activity> known =
                 activity == Activity.UNKNOWN && !plan.source().offsets().isEmpty()
-                        ? groups.list(broker).thenApply(all -> all.getOrDefault(group, Standing.UNKNOWN).activity())
+                        ? groups.list(broker)
+                                .thenApply(all -> all.getOrDefault(group, Standing.UNKNOWN)
+                                        .activity())
                         : CompletableFuture.completedFuture(activity);
         return known.thenApply(found -> new Sighting(found == Activity.ACTIVE, Optional.of(plan)));
     }

@@ -98,7 +98,11 @@ final class Pulls {
                                         || !link.local().coordinates(group));
                         listed.addAll(all.keySet());
                         // Queues come last: Kafka asks other brokers for their offsets, which fails more often.
-                        pull(broker, ofType(all, false), false, () -> pull(broker, ofType(all, true), true, this::endBroker));
+                        pull(
+                                broker,
+                                ofType(all, false),
+                                false,
+                                () -> pull(broker, ofType(all, true), true, this::endBroker));
                     },
                     this::fail);
         }

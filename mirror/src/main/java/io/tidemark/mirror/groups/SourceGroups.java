@@ -47,9 +47,12 @@ record SourceGroups(SourceCluster source) {
                 .thenApply(response -> {
                     check(response.errorCode(), "list the groups of its broker " + broker);
                     SortedMap<String, Standing> groups = new TreeMap<>();
-                    response.groups().forEach(group -> groups.put(
-                            group.groupId(),
-                            new Standing(Activity.of(group.groupState()), group.groupType().equalsIgnoreCase("share"))));
+                    response.groups()
+                            .forEach(group -> groups.put(
+                                    group.groupId(),
+                                    new Standing(
+                                            Activity.of(group.groupState()),
+                                            group.groupType().equalsIgnoreCase("share"))));
                     return groups;
                 });
     }
@@ -81,17 +84,19 @@ record SourceGroups(SourceCluster source) {
 
     /** Of a consumer group or a queue. */
     CompletableFuture<Standing> standing(int broker, String group) {
-        return activity(broker, group).thenCompose(activity -> activity == Activity.UNKNOWN
-                ? describeQueue(broker, group)
-                : CompletableFuture.completedFuture(new Standing(activity, false)));
+        return activity(broker, group)
+                .thenCompose(activity -> activity == Activity.UNKNOWN
+                        ? describeQueue(broker, group)
+                        : CompletableFuture.completedFuture(new Standing(activity, false)));
     }
 
     private CompletableFuture<Standing> describeQueue(int broker, String group) {
         var request = new ShareGroupDescribeMessages.Request(List.of(group), false);
-        return source.shared(broker).thenCompose(connection -> connection.version(ShareGroupDescribeMessages.API) < 0
-                ? CompletableFuture.completedFuture(Standing.UNKNOWN)
-                : source.call(connection, ShareGroupDescribeMessages.API, request)
-                        .thenCompose(response -> standingOf(broker, group, only(response.groups()))));
+        return source.shared(broker)
+                .thenCompose(connection -> connection.version(ShareGroupDescribeMessages.API) < 0
+                        ? CompletableFuture.completedFuture(Standing.UNKNOWN)
+                        : source.call(connection, ShareGroupDescribeMessages.API, request)
+                                .thenCompose(response -> standingOf(broker, group, only(response.groups()))));
     }
 
     private CompletableFuture<Standing> standingOf(int broker, String name, ShareGroupDescribeMessages.Group group) {
@@ -164,28 +169,35 @@ record SourceGroups(SourceCluster source) {
     }
 
     private CompletableFuture<SortedMap<String, SourceOffsets>> fetchStarts(int broker, List<String> queues) {
-        var request = new DescribeShareGroupOffsetsMessages.Request(
-                queues.stream().map(queue -> new DescribeShareGroupOffsetsMessages.Group(queue, null)).toList());
+        var request = new DescribeShareGroupOffsetsMessages.Request(queues.stream()
+                .map(queue -> new DescribeShareGroupOffsetsMessages.Group(queue, null))
+                .toList());
         return source.shared(broker).thenCompose(connection -> {
             if (connection.version(DescribeShareGroupOffsetsMessages.API) < 0) {
-                // Kafka 4.0 lists the share groups of its early access. They must not fail the round of the other groups.
-                return CompletableFuture.completedFuture(
-                        byName(queues, queues, name -> name, name -> SourceOffsets.ofRefusedQueue(KafkaError.UNSUPPORTED_VERSION)));
+                // Kafka 4.0 lists the share groups of its early access. They must not fail the round of the other
+                // groups.
+                return CompletableFuture.completedFuture(byName(
+                        queues,
+                        queues,
+                        name -> name,
+                        name -> SourceOffsets.ofRefusedQueue(KafkaError.UNSUPPORTED_VERSION)));
             }
             return source.call(connection, DescribeShareGroupOffsetsMessages.API, request)
                     .thenApply(response -> byName(
-                            queues, response.groups(), DescribeShareGroupOffsetsMessages.GroupResult::groupId, SourceOffsets::ofQueue));
+                            queues,
+                            response.groups(),
+                            DescribeShareGroupOffsetsMessages.GroupResult::groupId,
+                            SourceOffsets::ofQueue));
         });
     }
 
     private static CompletableFuture<SortedMap<String, SourceOffsets>> fetchEach(List<String> groups, Fetch fetch) {
         CompletableFuture<SortedMap<String, SourceOffsets>> all = CompletableFuture.completedFuture(new TreeMap<>());
         for (String group : groups) {
-            all = all.thenCompose(
-                    found -> fetch.of(List.of(group)).thenApply(one -> {
-                        found.putAll(one);
-                        return found;
-                    }));
+            all = all.thenCompose(found -> fetch.of(List.of(group)).thenApply(one -> {
+                found.putAll(one);
+                return found;
+            }));
         }
         return all;
     }

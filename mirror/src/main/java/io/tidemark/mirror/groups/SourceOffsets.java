@@ -81,7 +81,8 @@ record SourceOffsets(SortedMap<TopicPartition, Committed> offsets, Optional<Stri
 
     private static TopicPartition partition(String topic, int number) {
         if (!TopicNames.isLegal(topic) || number < 0) {
-            throw new SourceException(SourceException.Kind.MALFORMED, "the source has sent an offset of an invalid partition");
+            throw new SourceException(
+                    SourceException.Kind.MALFORMED, "the source has sent an offset of an invalid partition");
         }
         return new TopicPartition(topic, number);
     }

@@ -39,7 +39,12 @@ final class Dial {
     private @Nullable SourceException lastFailure;
 
     /** What a connection runs on. */
-    record Means(SingleThreadEventLoop io, Workers workers, FrameMemory memory, Randomness randomness, Function<Tickets.Owner, Tickets> tickets) {}
+    record Means(
+            SingleThreadEventLoop io,
+            Workers workers,
+            FrameMemory memory,
+            Randomness randomness,
+            Function<Tickets.Owner, Tickets> tickets) {}
 
     Dial(Means means) {
         this.means = means;

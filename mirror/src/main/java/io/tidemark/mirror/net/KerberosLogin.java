@@ -21,8 +21,8 @@ record KerberosLogin(Tickets.Owner owner, String service) implements SaslLogin.M
     private static final String KEYTAB = "sasl.kerberos.keytab";
     private static final String PRINCIPAL = "sasl.kerberos.principal";
 
-    static final String NEEDS = "that needs the options keyTab and principal in " + SaslLogin.JAAS + ", or else " + KEYTAB
-            + " and " + PRINCIPAL + "; a ticket cache is not used";
+    static final String NEEDS = "that needs the options keyTab and principal in " + SaslLogin.JAAS + ", or else "
+            + KEYTAB + " and " + PRINCIPAL + "; a ticket cache is not used";
 
     @SuppressWarnings("ArrayRecordComponent") // passed on, never compared or printed
     private record Begun(SaslClient client, byte[] token) {}
@@ -32,7 +32,8 @@ record KerberosLogin(Tickets.Owner owner, String service) implements SaslLogin.M
         Map<String, String> options = file.value(SaslLogin.JAAS)
                 .map(text -> JaasEntry.parse(text)
                         .orElseThrow(() -> file.invalid(
-                                SaslLogin.JAAS, "must have the form: LoginModule required keyTab=\"...\" principal=\"...\";"))
+                                SaslLogin.JAAS,
+                                "must have the form: LoginModule required keyTab=\"...\" principal=\"...\";"))
                         .options())
                 .orElse(Map.of());
         Optional<String> keytab = option(options, "keyTab").or(() -> file.value(KEYTAB));
@@ -41,8 +42,11 @@ record KerberosLogin(Tickets.Owner owner, String service) implements SaslLogin.M
             return Optional.empty();
         }
         Path path = file.resolve(
-                options.containsKey("keyTab") ? SaslLogin.JAAS : KEYTAB, keytab.get().replaceFirst("(?i)^file:", ""));
-        String service = option(options, "serviceName").or(() -> file.value("sasl.kerberos.service.name")).orElse("kafka");
+                options.containsKey("keyTab") ? SaslLogin.JAAS : KEYTAB,
+                keytab.get().replaceFirst("(?i)^file:", ""));
+        String service = option(options, "serviceName")
+                .or(() -> file.value("sasl.kerberos.service.name"))
+                .orElse("kafka");
         return Optional.of(new KerberosLogin(new Tickets.Owner(path, principal.get()), service));
     }
 
@@ -71,10 +75,16 @@ record KerberosLogin(Tickets.Owner owner, String service) implements SaslLogin.M
     private Begun begin(String host) {
         try {
             SaslClient client = Sasl.createSaslClient(
-                    new String[] {GSSAPI}, null, service, host, Map.of(Sasl.QOP, "auth", Sasl.SERVER_AUTH, "true"), null);
+                    new String[] {GSSAPI},
+                    null,
+                    service,
+                    host,
+                    Map.of(Sasl.QOP, "auth", Sasl.SERVER_AUTH, "true"),
+                    null);
             return new Begun(client, client.evaluateChallenge(new byte[0]));
         } catch (SaslException e) {
-            throw Tickets.failure("the KDC gives no ticket for the host " + host + "; check sasl.kerberos.service.name", e);
+            throw Tickets.failure(
+                    "the KDC gives no ticket for the host " + host + "; check sasl.kerberos.service.name", e);
         }
     }
 
@@ -90,7 +100,8 @@ record KerberosLogin(Tickets.Owner owner, String service) implements SaslLogin.M
         try {
             return Objects.requireNonNullElse(client.evaluateChallenge(challenge), new byte[0]);
         } catch (SaslException | RuntimeException e) {
-            throw new SourceException(Kind.DENIED, "the source has not proven its Kerberos name: " + Failures.reason(e));
+            throw new SourceException(
+                    Kind.DENIED, "the source has not proven its Kerberos name: " + Failures.reason(e));
         }
     }
 }

@@ -82,7 +82,11 @@ public final class NettySources implements Sources, AutoCloseable {
     public CompletableFuture<SourceConnection> connect(String name, Optional<Endpoint> broker, EventLoop loop) {
         CompletableFuture<SourceConnection> connected = new CompletableFuture<>();
         CompletableFuture<BrokerChannel> opened = group().map(open -> new Dial(new Dial.Means(
-                                (SingleThreadEventLoop) open.next(), new Workers(workers), memory, randomness, this::ticketsOf))
+                                (SingleThreadEventLoop) open.next(),
+                                new Workers(workers),
+                                memory,
+                                randomness,
+                                this::ticketsOf))
                         .start(() -> settings.apply(name), broker))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(new SourceException(Kind.UNREACHABLE, "the link is closed")));

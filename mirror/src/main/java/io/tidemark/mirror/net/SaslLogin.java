@@ -43,7 +43,8 @@ final class SaslLogin {
             String chosen = name.isEmpty() ? "is not set, which means Kerberos" : "is GSSAPI";
             return new SaslLogin(
                     KerberosLogin.GSSAPI,
-                    KerberosLogin.of(file).orElseThrow(() -> file.invalid(key, chosen + ", and " + KerberosLogin.NEEDS)));
+                    KerberosLogin.of(file)
+                            .orElseThrow(() -> file.invalid(key, chosen + ", and " + KerberosLogin.NEEDS)));
         }
         String problem = switch (name) {
             case "OAUTHBEARER" -> "is OAUTHBEARER, but OAuth is not supported";

@@ -65,7 +65,8 @@ final class Tickets {
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
                         thrown instanceof TimeoutException
                                 ? new SourceException(
-                                        Kind.UNREACHABLE, "no response from the KDC within " + TIMEOUT.toSeconds() + " s")
+                                        Kind.UNREACHABLE,
+                                        "no response from the KDC within " + TIMEOUT.toSeconds() + " s")
                                 : thrown));
     }
 
@@ -85,11 +86,15 @@ final class Tickets {
                     .min()
                     .orElse(0);
         } catch (LoginException e) {
-            SourceException failure = failure("the login at the KDC has failed; check the keytab, the principal and krb5.conf", e);
+            SourceException failure =
+                    failure("the login at the KDC has failed; check the keytab, the principal and krb5.conf", e);
             if (clock.wallMs() >= expiresAtMs) {
                 throw failure;
             }
-            LOG.warn("cannot renew the tickets of {}, which are still valid: {}", owner.keytab(), Escapes.printable(failure.getMessage()));
+            LOG.warn(
+                    "cannot renew the tickets of {}, which are still valid: {}",
+                    owner.keytab(),
+                    Escapes.printable(failure.getMessage()));
         }
         renewAtMs = expiresAtMs - Math.max(0, expiresAtMs - clock.wallMs()) / 4;
         return subject;
@@ -125,7 +130,8 @@ final class Tickets {
             return new SourceException(Kind.UNREACHABLE, "cannot reach the KDC: " + Failures.reason(thrown));
         }
         // The innermost cause of a KDC's refusal only says that the response was no ticket.
-        String reason = String.valueOf(Objects.requireNonNullElse(thrown.getCause(), thrown).getMessage());
+        String reason = String.valueOf(
+                Objects.requireNonNullElse(thrown.getCause(), thrown).getMessage());
         return reason.startsWith("Unable to obtain password")
                 ? new SourceException(Kind.MISCONFIGURED, "the keytab has no usable key for the principal")
                 : new SourceException(Kind.DENIED, refusal + " (" + reason + ")");

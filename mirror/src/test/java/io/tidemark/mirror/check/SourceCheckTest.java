@@ -262,17 +262,28 @@ final class SourceCheckTest {
     void shouldListTheSettingsOfQueuesAndAskForTheirFormat() {
         room = new Target.Room(true, false, true, 3, 2, 10, 100, 100, 100);
         // The fake source keeps all settings by the resource's name.
-        Map.of("share.isolation.level=read_committed", 8, "errors.deadletterqueue.topic.name=dlq.x", 8, "share.delivery.count.limit=5", 5)
+        Map.of(
+                        "share.isolation.level=read_committed",
+                        8,
+                        "errors.deadletterqueue.topic.name=dlq.x",
+                        8,
+                        "share.delivery.count.limit=5",
+                        5)
                 .forEach((setting, origin) -> {
                     String[] parts = setting.split("=", 2);
-                    orders.settings.put(parts[0], new DescribeConfigsMessages.ConfigResult(parts[0], parts[1], false, origin, false, List.of(), 0, null));
+                    orders.settings.put(
+                            parts[0],
+                            new DescribeConfigsMessages.ConfigResult(
+                                    parts[0], parts[1], false, origin, false, List.of(), 0, null));
                 });
         source.create("hidden", 1).settingsError = KafkaError.GROUP_AUTHORIZATION_FAILED;
         respond(
                 ListGroupsMessages.Request.class,
                 new ListGroupsMessages.Response(
                         NONE,
-                        Stream.of("orders", "hidden").map(name -> new ListGroupsMessages.Group(name, "share", "Empty", "share")).toList()));
+                        Stream.of("orders", "hidden")
+                                .map(name -> new ListGroupsMessages.Group(name, "share", "Empty", "share"))
+                                .toList()));
         respond(DescribeGroupsMessages.Request.class, new DescribeGroupsMessages.Response(List.of()));
 
         assertThat(found(Verdict.WARNING))
@@ -280,10 +291,13 @@ final class SourceCheckTest {
                 .satisfiesExactlyInAnyOrder(
                         text -> assertThat(text).contains("[orders, hidden]", "cluster upgrade-format"),
                         text -> assertThat(text).contains("[orders, hidden]", "are delivered again"),
-                        text -> assertThat(text).contains("[orders] share.isolation.level=read_committed is not copied"),
-                        text -> assertThat(text).contains("[orders] errors.deadletterqueue.topic.name=dlq.x is not copied"),
+                        text -> assertThat(text)
+                                .contains("[orders] share.isolation.level=read_committed is not copied"),
+                        text -> assertThat(text)
+                                .contains("[orders] errors.deadletterqueue.topic.name=dlq.x is not copied"),
                         text -> assertThat(text).contains("dead letters wait"));
-        assertThat(found(Verdict.UNKNOWN)).anySatisfy(text -> assertThat(text).contains("groups [hidden]", "DESCRIBE_CONFIGS"));
+        assertThat(found(Verdict.UNKNOWN))
+                .anySatisfy(text -> assertThat(text).contains("groups [hidden]", "DESCRIBE_CONFIGS"));
     }
 
     @Test

@@ -59,7 +59,9 @@ final class GroupSource implements Sources {
 
             @Override
             public int version(Api<?, ?> api) {
-                if (isOld && (api.equals(ConsumerGroupDescribeMessages.API) || api.equals(ShareGroupDescribeMessages.API))) {
+                if (isOld
+                        && (api.equals(ConsumerGroupDescribeMessages.API)
+                                || api.equals(ShareGroupDescribeMessages.API))) {
                     return -1;
                 }
                 return isOld && api.equals(OffsetFetchMessages.API) ? 6 : api.maxVersion();
@@ -69,7 +71,8 @@ final class GroupSource implements Sources {
             @SuppressWarnings("unchecked")
             public <Q, R> CompletableFuture<R> call(Api<Q, R> api, int version, Q request, Duration timeout) {
                 requests++;
-                return later(loop, () -> (R) tamper.apply(respondAboutQueues(request).orElseGet(() -> respond(request, version))));
+                return later(loop, () ->
+                        (R) tamper.apply(respondAboutQueues(request).orElseGet(() -> respond(request, version))));
             }
 
             @Override
@@ -148,8 +151,8 @@ final class GroupSource implements Sources {
         if (request instanceof ShareGroupDescribeMessages.Request asked) {
             String name = asked.groupIds().get(0);
             KafkaError error = queueError == KafkaError.NONE ? errorOf(name, "share") : queueError;
-            return Optional.of(new ShareGroupDescribeMessages.Response(List.of(
-                    new ShareGroupDescribeMessages.Group(error, null, name, stateOf(name, "share"), 0, 0, "", List.of(), 0))));
+            return Optional.of(new ShareGroupDescribeMessages.Response(List.of(new ShareGroupDescribeMessages.Group(
+                    error, null, name, stateOf(name, "share"), 0, 0, "", List.of(), 0))));
         } else if (request instanceof DescribeShareGroupOffsetsMessages.Request asked) {
             return Optional.of(new DescribeShareGroupOffsetsMessages.Response(
                     asked.groups().stream().map(each -> starts(each.groupId())).toList()));

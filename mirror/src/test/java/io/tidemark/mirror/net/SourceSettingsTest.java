@@ -51,7 +51,10 @@ final class SourceSettingsTest {
         SourceSettings settings = read(
                 "security.protocol=SASL_PLAINTEXT & sasl.mechanisms=PLAIN & sasl.username=app & sasl.password=${file:secrets:pw}");
 
-        assertThat(settings.login()).get().extracting("steps.user", "steps.password").containsExactly("app", "\"$1 #x;");
+        assertThat(settings.login())
+                .get()
+                .extracting("steps.user", "steps.password")
+                .containsExactly("app", "\"$1 #x;");
     }
 
     @ParameterizedTest

@@ -22,7 +22,12 @@ public record GroupCopy(
     public static final long UNKNOWN_START = -1;
 
     /** Of a consumer group. */
-    public GroupCopy(String link, String group, SortedMap<TopicPartition, Position> offsets, SortedSet<TopicPartition> deleted, Intent intent) {
+    public GroupCopy(
+            String link,
+            String group,
+            SortedMap<TopicPartition, Position> offsets,
+            SortedSet<TopicPartition> deleted,
+            Intent intent) {
         this(link, group, offsets, deleted, intent, false);
     }
 

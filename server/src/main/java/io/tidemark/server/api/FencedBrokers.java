@@ -35,7 +35,9 @@ final class FencedBrokers {
         }
         if (known == null || known.view() != view) {
             Set<Integer> brokers = new HashSet<>();
-            view.topics().values().forEach(topic -> topic.partitions().values().forEach(each -> brokers.add(each.leader())));
+            view.topics()
+                    .values()
+                    .forEach(topic -> topic.partitions().values().forEach(each -> brokers.add(each.leader())));
             known = new Leading(view, brokers);
             leading = known;
         }

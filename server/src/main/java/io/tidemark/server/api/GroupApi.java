@@ -140,11 +140,17 @@ public final class GroupApi {
     }
 
     private static Operation neededOnGroup(GroupRequest request) {
-        if (request instanceof Describe || request instanceof FetchOffsets || request instanceof ShareRequest.ReadStates) {
+        if (request instanceof Describe
+                || request instanceof FetchOffsets
+                || request instanceof ShareRequest.ReadStates) {
             return Operation.DESCRIBE;
         }
         Request subject = subject(request);
-        return subject instanceof DeleteOffsets || subject instanceof DeleteGroups || subject instanceof ShareRequest.DeleteStates ? Operation.DELETE : Operation.READ;
+        return subject instanceof DeleteOffsets
+                        || subject instanceof DeleteGroups
+                        || subject instanceof ShareRequest.DeleteStates
+                ? Operation.DELETE
+                : Operation.READ;
     }
 
     /** A validation needs the rights of its change. */
@@ -339,7 +345,9 @@ public final class GroupApi {
         if (response instanceof Response.ConsumerDescription group) {
             topics = topicsOf(group.members().values());
         } else if (response instanceof ShareResponse.ShareDescription queue) {
-            topics = queue.members().values().stream().flatMap(member -> member.topics().stream()).distinct();
+            topics = queue.members().values().stream()
+                    .flatMap(member -> member.topics().stream())
+                    .distinct();
         }
         if (!topics.allMatch(caller::sees)) {
             String why = "the group uses a topic that principal " + caller.principal() + " may not describe";

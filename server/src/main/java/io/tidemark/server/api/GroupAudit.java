@@ -74,7 +74,13 @@ final class GroupAudit {
             Caller caller, String action, String resource, Map<String, ?> details, Map<?, GroupError> results) {
         Map<String, Object> all = new LinkedHashMap<>(details);
         all.put("results", results);
-        caller.audit().change(action, resource, results.containsValue(GroupError.NONE) ? Outcome.DONE : Outcome.FAILED, "", all);
+        caller.audit()
+                .change(
+                        action,
+                        resource,
+                        results.containsValue(GroupError.NONE) ? Outcome.DONE : Outcome.FAILED,
+                        "",
+                        all);
     }
 
     /** No protocol tells an operator's commit from that of a consumer with assigned partitions, which commits all the time. */

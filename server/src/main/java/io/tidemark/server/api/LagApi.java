@@ -90,10 +90,7 @@ public final class LagApi {
     }
 
     private void measureQueue(
-            Caller caller,
-            String group,
-            Predicate<QueueProgress> isWanted,
-            Consumer<Described> callback) {
+            Caller caller, String group, Predicate<QueueProgress> isWanted, Consumer<Described> callback) {
         coordinator.submit(new ShareRequest.ReadStates(coordinator.newToken(), group), response -> {
             if (response instanceof ShareResponse.States read) {
                 List<QueueProgress> visible = QueueProgress.of(

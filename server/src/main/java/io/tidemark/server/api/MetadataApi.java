@@ -34,7 +34,11 @@ public final class MetadataApi {
 
     /** For a broker that finds no other unresponsive. */
     public MetadataApi(
-            Supplier<ClusterView> views, String clusterId, int brokerId, Map<String, String> file, FileComparisons comparisons) {
+            Supplier<ClusterView> views,
+            String clusterId,
+            int brokerId,
+            Map<String, String> file,
+            FileComparisons comparisons) {
         this(views, clusterId, brokerId, file, comparisons, Collections::emptySet);
     }
 

@@ -64,7 +64,8 @@ public final class SettingsApi {
         SettingsChange checked;
         try {
             checkId(group);
-            checked = groups.toStore(group, change, caller.isRestricted() ? caller.principal().name() : "");
+            checked = groups.toStore(
+                    group, change, caller.isRestricted() ? caller.principal().name() : "");
         } catch (SettingRefusal e) {
             audit.accept(e.error());
             throw e;

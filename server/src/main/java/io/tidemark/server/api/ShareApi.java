@@ -128,6 +128,7 @@ public final class ShareApi implements SharePort {
             Part fetched = parts.getOrDefault(id, new Part(id, null, null, ByteBuffer.allocate(0), List.of()));
             parts.put(id, new Part(id, fetched.fetchError(), error, fetched.batches(), fetched.acquired()));
         });
-        return new Result(ErrorCode.NONE, "", result.lockMs(), List.copyOf(parts.values()), result.lease(), result.release());
+        return new Result(
+                ErrorCode.NONE, "", result.lockMs(), List.copyOf(parts.values()), result.lease(), result.release());
     }
 }

@@ -1,11 +1,11 @@
 package io.tidemark.server.api;
 
 import io.tidemark.core.buffer.ReadLease;
-import io.tidemark.runtime.Cancellable;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.Acknowledgement;
 import io.tidemark.groups.share.Acquired;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.Cancellable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;
@@ -66,7 +66,8 @@ public interface SharePort {
      * @param lease has the batches' memory; a transport that needs it after {@code release} transfers it
      * @param release frees the batches and their charge; the transport runs it once, when it has written or dropped them
      */
-    record Result(ErrorCode error, String message, int lockMs, List<Part> partitions, ReadLease lease, Runnable release) {
+    record Result(
+            ErrorCode error, String message, int lockMs, List<Part> partitions, ReadLease lease, Runnable release) {
         /** With batches on the heap. */
         public Result(ErrorCode error, String message, int lockMs, List<Part> partitions, Runnable release) {
             this(error, message, lockMs, partitions, ReadLease.NONE, release);

@@ -29,7 +29,10 @@ final class ShareRights {
 
     /** Gives the allowed part of the request to {@code submit}. */
     static void run(
-            Caller caller, ShareRequest request, BiConsumer<ShareRequest, Consumer<Response>> submit, Consumer<Response> callback) {
+            Caller caller,
+            ShareRequest request,
+            BiConsumer<ShareRequest, Consumer<Response>> submit,
+            Consumer<Response> callback) {
         if (request instanceof ShareHeartbeat heartbeat) {
             Stream.ofNullable(heartbeat.topics())
                     .flatMap(Collection::stream)
@@ -50,7 +53,8 @@ final class ShareRights {
         } else if (request instanceof DeleteStates delete) {
             delete(caller, delete, submit, callback);
         } else {
-            callback.accept(new Failed(GroupError.INVALID_REQUEST, "only a partition's leader claims and saves its state"));
+            callback.accept(
+                    new Failed(GroupError.INVALID_REQUEST, "only a partition's leader claims and saves its state"));
         }
     }
 
@@ -65,12 +69,16 @@ final class ShareRights {
     }
 
     private static void delete(
-            Caller caller, DeleteStates request, BiConsumer<ShareRequest, Consumer<Response>> submit, Consumer<Response> callback) {
+            Caller caller,
+            DeleteStates request,
+            BiConsumer<ShareRequest, Consumer<Response>> submit,
+            Consumer<Response> callback) {
         SortedMap<String, GroupError> errors = new TreeMap<>();
         SortedSet<String> allowed = new TreeSet<>();
         for (String topic : request.topics()) {
             caller.refusal(Operation.READ, topic)
-                    .ifPresentOrElse(why -> errors.put(topic, GroupError.TOPIC_AUTHORIZATION_FAILED), () -> allowed.add(topic));
+                    .ifPresentOrElse(
+                            why -> errors.put(topic, GroupError.TOPIC_AUTHORIZATION_FAILED), () -> allowed.add(topic));
         }
         submit.accept(new DeleteStates(request.token(), request.group(), allowed), response -> {
             if (response instanceof ShareResponse.TopicResults results) {

@@ -1,7 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.share.DeadLetterFeature;
-import io.tidemark.server.share.ShareFeature;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.Files.LockHeldException;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -16,6 +14,8 @@ import io.tidemark.server.broker.Transport;
 import io.tidemark.server.health.HealthChecks;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.mirror.MirrorFeature;
+import io.tidemark.server.share.DeadLetterFeature;
+import io.tidemark.server.share.ShareFeature;
 import io.tidemark.server.tier.TierFeature;
 import java.nio.file.Path;
 import java.time.Duration;

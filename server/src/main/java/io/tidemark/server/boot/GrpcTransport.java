@@ -1,7 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.peer.GrpcSharePeers;
-import io.tidemark.server.api.SharePeers;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -27,6 +25,7 @@ import io.tidemark.replication.LeaderChannels;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.LocalController;
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
@@ -41,6 +40,7 @@ import io.tidemark.server.peer.GrpcPeerIdentifier;
 import io.tidemark.server.peer.GrpcPeerProbe;
 import io.tidemark.server.peer.GrpcPinger;
 import io.tidemark.server.peer.GrpcReplicaReports;
+import io.tidemark.server.peer.GrpcSharePeers;
 import io.tidemark.server.peer.GrpcSurveyPeers;
 import io.tidemark.server.peer.GrpcTxnPeers;
 import io.tidemark.server.peer.OwnAdminCalls;

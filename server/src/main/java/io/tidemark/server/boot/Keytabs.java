@@ -27,7 +27,8 @@ final class Keytabs implements HealthCheck {
 
     private final BrokerConfig config;
     private final Map<String, ServiceKeytab> byListener;
-    private final LoginQueue queue = LoginQueue.start("tidemark-kerberos", Runtime.getRuntime().availableProcessors());
+    private final LoginQueue queue =
+            LoginQueue.start("tidemark-kerberos", Runtime.getRuntime().availableProcessors());
 
     private Keytabs(BrokerConfig config, Map<String, ServiceKeytab> byListener) {
         this.config = config;
@@ -41,7 +42,9 @@ final class Keytabs implements HealthCheck {
             Optional<KerberosConfig> kerberos = config.kerberos(listener);
             if (kerberos.isPresent()) {
                 ServiceKeytab keytab = open(kerberos.get());
-                String host = listener.address().advertisedWith(listener.address().bind().port()).host();
+                String host = listener.address()
+                        .advertisedWith(listener.address().bind().port())
+                        .host();
                 keytab.warning(host)
                         .map(text -> "the Kafka listener " + listener.name() + " advertises " + host + ", but " + text)
                         .ifPresent(warnings);
@@ -66,7 +69,8 @@ final class Keytabs implements HealthCheck {
             runtime.loops()
                     .open("keytab-reload")
                     .scheduleEvery(
-                            config.security().reloadInterval(), () -> byListener.values().forEach(ServiceKeytab::reload));
+                            config.security().reloadInterval(),
+                            () -> byListener.values().forEach(ServiceKeytab::reload));
         }
     }
 
@@ -82,6 +86,9 @@ final class Keytabs implements HealthCheck {
 
     @Override
     public List<Finding> findings() {
-        return byListener.values().stream().flatMap(each -> each.findings().stream()).distinct().toList();
+        return byListener.values().stream()
+                .flatMap(each -> each.findings().stream())
+                .distinct()
+                .toList();
     }
 }

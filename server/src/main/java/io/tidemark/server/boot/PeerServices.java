@@ -1,6 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.share.ShareFeature;
 import io.grpc.BindableService;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.server.api.AdminApi;
@@ -18,6 +17,7 @@ import io.tidemark.server.grpc.control.ControllerService;
 import io.tidemark.server.grpc.control.LeaderService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
 import io.tidemark.server.lag.LeaderLags;
+import io.tidemark.server.share.ShareFeature;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -56,7 +56,15 @@ final class PeerServices {
                 commands,
                 controller,
                 controller.adminCalls(),
-                new LeaderService(leader, lags, new LeaderService.Coordination(broker.transactions(), broker.feature(ShareFeature.class).receiver()), target::takeInventory, admin, context));
+                new LeaderService(
+                        leader,
+                        lags,
+                        new LeaderService.Coordination(
+                                broker.transactions(),
+                                broker.feature(ShareFeature.class).receiver()),
+                        target::takeInventory,
+                        admin,
+                        context));
     }
 
     /** Shared by all of them, so that a stop ends every stream. */

@@ -76,12 +76,14 @@ final class SaslUsers {
         return new UserApi(store::alter, () -> users.list(), policy);
     }
 
-    List<SaslMechanism> mechanisms(KafkaListenerConfig listener, TokenVerifiers verifiers, Keytabs keytabs) throws IOException {
+    List<SaslMechanism> mechanisms(KafkaListenerConfig listener, TokenVerifiers verifiers, Keytabs keytabs)
+            throws IOException {
         List<SaslMechanism> offered = new ArrayList<>();
         for (String name : listener.saslMechanisms()) {
             SaslConfig sasl = Objects.requireNonNull(listener.sasl().get(name));
             SaslMechanism mechanism = switch (name) {
-                case SaslConfig.OAUTHBEARER -> SaslMechanisms.ofTokens(verifiers.open(sasl.oauth().orElseThrow()));
+                case SaslConfig.OAUTHBEARER ->
+                    SaslMechanisms.ofTokens(verifiers.open(sasl.oauth().orElseThrow()));
                 case KerberosConfig.GSSAPI -> keytabs.mechanism(listener);
                 default -> all.named(name);
             };

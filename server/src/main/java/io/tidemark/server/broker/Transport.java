@@ -1,6 +1,5 @@
 package io.tidemark.server.broker;
 
-import io.tidemark.server.api.SharePeers;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -23,6 +22,7 @@ import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
 import io.tidemark.server.api.LinkAudit;
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.server.audit.AuditSink;
 import io.tidemark.server.clock.PeerClocks;
 import io.tidemark.server.restore.SurveyPeers;

@@ -28,10 +28,7 @@ public final class Routes {
 
     /** Throws {@link IllegalArgumentException} if an API has two routes. */
     public Routes(
-            List<Route<?, ?>> routes,
-            BrokerIdentity self,
-            IntSupplier storageFormat,
-            Supplier<PendingPush> pushes) {
+            List<Route<?, ?>> routes, BrokerIdentity self, IntSupplier storageFormat, Supplier<PendingPush> pushes) {
         this.pushes = pushes;
         for (Route<?, ?> route : routes) {
             if (BUILT_IN.contains(route.api()) || byKey.put(route.api().key(), route) != null) {

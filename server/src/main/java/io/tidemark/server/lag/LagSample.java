@@ -55,7 +55,11 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
      * @param lags of every position of the groups
      */
     public static LagSample of(
-            long atMs, Duration interval, SortedMap<String, Summary> groups, Map<String, List<QueueProgress>> queues, Map<Position, Lag> lags) {
+            long atMs,
+            Duration interval,
+            SortedMap<String, Summary> groups,
+            Map<String, List<QueueProgress>> queues,
+            Map<Position, Lag> lags) {
         List<Row> rows = new ArrayList<>();
         groups.forEach((group, summary) -> {
             Map<String, List<Lag>> byTopic = new TreeMap<>();
@@ -85,7 +89,8 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
                 StalledOffset.oldestOf(groups, atMs, interval));
     }
 
-    private static Row row(String group, Summary summary, String topic, List<Lag> partitions, @Nullable QueueCounts queue) {
+    private static Row row(
+            String group, Summary summary, String topic, List<Lag> partitions, @Nullable QueueCounts queue) {
         long records = 0;
         long ageMs = 0;
         int unknown = 0;

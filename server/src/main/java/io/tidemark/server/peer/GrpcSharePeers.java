@@ -51,14 +51,23 @@ public final class GrpcSharePeers implements SharePeers {
 
     @Override
     public void attend(BrokerRegistration leader, List<ShareResponse.Unattended> partitions) {
-        send(leader, LeaderServiceGrpc.getAttendQueuesMethod(), ShareSaveMapper.attendRequest(partitions), response -> {}, status -> {});
+        send(
+                leader,
+                LeaderServiceGrpc.getAttendQueuesMethod(),
+                ShareSaveMapper.attendRequest(partitions),
+                response -> {},
+                status -> {});
     }
 
     /** Outside the context of a client's call, whose end would cancel a save that other members wait for. */
     private <Q, A> void send(
-            BrokerRegistration broker, MethodDescriptor<Q, A> method, Q request, Consumer<A> onResponse, Consumer<Status> onFailure) {
-        UnaryCall.Target<Q, A> target =
-                new UnaryCall.Target<>(connections.to(broker.id(), broker.peer()), method, TIMEOUT, Unreachable.FAIL_AT_ONCE);
+            BrokerRegistration broker,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            Consumer<A> onResponse,
+            Consumer<Status> onFailure) {
+        UnaryCall.Target<Q, A> target = new UnaryCall.Target<>(
+                connections.to(broker.id(), broker.peer()), method, TIMEOUT, Unreachable.FAIL_AT_ONCE);
         Context.ROOT.run(() -> UnaryCall.send(target, request, onResponse, onFailure));
     }
 }

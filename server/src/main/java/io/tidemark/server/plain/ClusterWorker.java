@@ -36,7 +36,12 @@ final class ClusterWorker implements QueuePort.Worker {
         this.lookup = new TopicLookup(cluster);
         this.member = new QueueMember(
                 new QueueMember.Settings(
-                        selection.group(), topics, selection.clientId(), selection.maxBytes(), selection.ackTimeout(), false),
+                        selection.group(),
+                        topics,
+                        selection.clientId(),
+                        selection.maxBytes(),
+                        selection.ackTimeout(),
+                        false),
                 cluster,
                 calls,
                 new Owner());
@@ -64,7 +69,8 @@ final class ClusterWorker implements QueuePort.Worker {
     /** The member would retry for ever, and the caller would not learn why nothing comes. */
     private void failIfUnableToJoin() {
         if (member.epoch() == 0 && !member.lastProblem().isEmpty()) {
-            events.onFailure(Plain.Failure.read(ErrorCode.COORDINATOR_NOT_AVAILABLE, "cannot join the queue: " + member.lastProblem()));
+            events.onFailure(Plain.Failure.read(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE, "cannot join the queue: " + member.lastProblem()));
         }
     }
 
@@ -82,15 +88,16 @@ final class ClusterWorker implements QueuePort.Worker {
     }
 
     private QueuePort.Receipt receipt(Hold hold) {
-        return (outcome, delayMs, done) ->
-                member.acknowledge(hold, QueueWire.AckType.valueOf(outcome.name()), delayMs.orElse(QueueWire.QUEUE_DELAY), done);
+        return (outcome, delayMs, done) -> member.acknowledge(
+                hold, QueueWire.AckType.valueOf(outcome.name()), delayMs.orElse(QueueWire.QUEUE_DELAY), done);
     }
 
     private final class Owner implements QueueMember.Owner {
         @Override
         public void onRecords(List<HeldRecord> records) {
             events.onDeliveries(records.stream()
-                    .map(each -> new QueuePort.Delivery(each.partition(), each.record(), each.deliveries(), receipt(each.hold())))
+                    .map(each -> new QueuePort.Delivery(
+                            each.partition(), each.record(), each.deliveries(), receipt(each.hold())))
                     .toList());
         }
 

@@ -111,7 +111,8 @@ final class RoutedConnection implements BrokerConnection {
     public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
         send(
                 answer,
-                (broker, watched) -> broker.group(request, reply -> (isUnreachable(reply) ? watched : answer).accept(reply)));
+                (broker, watched) ->
+                        broker.group(request, reply -> (isUnreachable(reply) ? watched : answer).accept(reply)));
     }
 
     private static boolean isUnreachable(Reply<?> reply) {

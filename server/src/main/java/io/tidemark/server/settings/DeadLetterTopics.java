@@ -19,7 +19,8 @@ public final class DeadLetterTopics {
         } else if (topic == null) {
             return Optional.of("topic " + name + " does not exist");
         }
-        return Boolean.parseBoolean(topic.configs().getOrDefault(OPT_IN, "false").trim())
+        return Boolean.parseBoolean(
+                        topic.configs().getOrDefault(OPT_IN, "false").trim())
                 ? Optional.empty()
                 : Optional.of("topic " + name + " does not have " + OPT_IN + "=true");
     }

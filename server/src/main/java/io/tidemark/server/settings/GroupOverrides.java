@@ -22,7 +22,9 @@ public final class GroupOverrides {
 
     /** The names of the settings that a group has. */
     public static final List<String> KEYS = Stream.of(
-                    Stream.of(HEARTBEAT, SESSION), QueueKeys.NUMBERS.stream(), QueueKeys.TEXTS.stream().map(TextKey::name))
+                    Stream.of(HEARTBEAT, SESSION),
+                    QueueKeys.NUMBERS.stream(),
+                    QueueKeys.TEXTS.stream().map(TextKey::name))
             .flatMap(names -> names)
             .sorted()
             .toList();
@@ -47,7 +49,8 @@ public final class GroupOverrides {
                         SESSION,
                         "A member of the consumer protocol (KIP-848) is removed after this long without a heartbeat.",
                         broker),
-                GroupKey.of(HEARTBEAT, "How often a member of the consumer protocol (KIP-848) sends a heartbeat.", broker));
+                GroupKey.of(
+                        HEARTBEAT, "How often a member of the consumer protocol (KIP-848) sends a heartbeat.", broker));
         queues = new QueueKeys(broker);
         shareDefaults = queues.ofLeader(Map.of());
     }
@@ -101,7 +104,8 @@ public final class GroupOverrides {
     /** The values in force, by key. */
     public List<ConfigEntry> describe(String group) {
         Map<String, String> overrides = of(group);
-        return Stream.concat(consumers.describe(overrides).stream(), queues.describe(overrides).stream()).toList();
+        return Stream.concat(consumers.describe(overrides).stream(), queues.describe(overrides).stream())
+                .toList();
     }
 
     /**
@@ -112,7 +116,8 @@ public final class GroupOverrides {
     public SettingsChange toStore(String group, SettingsChange change, String principal) throws SettingRefusal {
         // Kafka's AlterConfigs unsets every key, also for groups that are no queues.
         boolean replacesAll = change.unset().containsAll(KEYS);
-        return QueueKeys.forCoordinator(checked(change), principal, name -> !replacesAll || of(group).containsKey(name));
+        return QueueKeys.forCoordinator(
+                checked(change), principal, name -> !replacesAll || of(group).containsKey(name));
     }
 
     /** The change with its values as they are stored. */

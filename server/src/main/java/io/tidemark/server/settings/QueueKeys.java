@@ -46,8 +46,8 @@ final class QueueKeys {
             "read_committed or read_uncommitted",
             List.of(READ_COMMITTED, "read_uncommitted")::contains,
             "Whether a queue delivers the records of open and aborted transactions.");
-    private static final TextKey RENEWAL =
-            TextKey.bool("share.renew.acknowledge.enable", true, "Whether members may renew the records that they hold.");
+    private static final TextKey RENEWAL = TextKey.bool(
+            "share.renew.acknowledge.enable", true, "Whether members may renew the records that they hold.");
     private static final TextKey TOPIC = new TextKey(
             "errors.deadletterqueue.topic.name",
             "",

@@ -27,7 +27,8 @@ record TextKey(String name, String byDefault, String expected, Predicate<String>
     String checked(String text) throws SettingRefusal {
         String value = expected.equals(BOOLEAN) ? text.trim().toLowerCase(Locale.ROOT) : text.trim();
         if (!isValid.test(value)) {
-            throw new SettingRefusal(ErrorCode.INVALID_CONFIG, name + " must be " + expected + ", not \"" + text + "\"");
+            throw new SettingRefusal(
+                    ErrorCode.INVALID_CONFIG, name + " must be " + expected + ", not \"" + text + "\"");
         }
         return value;
     }

@@ -63,7 +63,13 @@ final class DeadLetterCopier implements DeadLetterPort, HealthCheck {
     private long unconfirmedBytes;
     private boolean isReading;
 
-    DeadLetterCopier(EventLoop loop, Clock clock, FetchPort reads, DeadLetterWriter writer, Supplier<DeadLetterTargets> targets, SafetyRules rules) {
+    DeadLetterCopier(
+            EventLoop loop,
+            Clock clock,
+            FetchPort reads,
+            DeadLetterWriter writer,
+            Supplier<DeadLetterTargets> targets,
+            SafetyRules rules) {
         this.loop = loop;
         this.clock = clock;
         this.reads = reads;
@@ -139,7 +145,8 @@ final class DeadLetterCopier implements DeadLetterPort, HealthCheck {
 
         private void read(DeadLetterRound round, TopicPartition target) {
             isReading = true;
-            ConsumerFetch.Entry entry = new ConsumerFetch.Entry(source.partition(), -1, round.firstOffset(), -1, DeadLetterRound.MAX_BYTES, source.topicId());
+            ConsumerFetch.Entry entry = new ConsumerFetch.Entry(
+                    source.partition(), -1, round.firstOffset(), -1, DeadLetterRound.MAX_BYTES, source.topicId());
             reads.fetch(
                     new ConsumerFetch.Request(READ_WAIT_MS, 1, DeadLetterRound.MAX_BYTES, List.of(entry)),
                     results -> onLoop(() -> onRead(round, target, results.get(0))));
@@ -147,7 +154,9 @@ final class DeadLetterCopier implements DeadLetterPort, HealthCheck {
 
         private void onRead(DeadLetterRound round, TopicPartition target, ConsumerFetch.Result result) {
             isReading = false;
-            String obstacle = result.error() == ErrorCode.NONE ? "the read returned nothing" : result.error() + ": " + result.message();
+            String obstacle = result.error() == ErrorCode.NONE
+                    ? "the read returned nothing"
+                    : result.error() + ": " + result.message();
             if (result.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 round.addRemovedBelow(result.logStartOffset());
             }
@@ -172,9 +181,11 @@ final class DeadLetterCopier implements DeadLetterPort, HealthCheck {
 
         void retryLater(DeadLetterRound round, String why) {
             if (clock.monotonicNs() - progressNs >= STALL.toNanos()) {
-                String subject = source.partition().topic() + "/" + source.partition().partition();
-                String text = Escapes.printable("queue " + source.group() + " cannot copy dead letters of " + subject + " to "
-                        + round.target().topic() + ", and stops there when they reach share.partition.max.record.locks: " + why);
+                String subject =
+                        source.partition().topic() + "/" + source.partition().partition();
+                String text = Escapes.printable("queue " + source.group() + " cannot copy dead letters of " + subject
+                        + " to " + round.target().topic()
+                        + ", and stops there when they reach share.partition.max.record.locks: " + why);
                 if (stalls.put(source, new Finding(Finding.Kind.DEAD_LETTERS_STALLED, subject, text)) == null) {
                     LOG.warn("{}", text);
                 }
@@ -257,7 +268,8 @@ final class DeadLetterCopier implements DeadLetterPort, HealthCheck {
             int first = confirmed.nextSetBit(0);
             while (first >= 0) {
                 int last = first;
-                while (confirmed.get(last + 1) && letters.get(last + 1).offset() == letters.get(last).offset() + 1) {
+                while (confirmed.get(last + 1)
+                        && letters.get(last + 1).offset() == letters.get(last).offset() + 1) {
                     last++;
                 }
                 job.onCopied(letters.get(first).offset(), letters.get(last).offset());

@@ -108,7 +108,8 @@ final class DeadLetterRound {
         if (!wantsBelow(record.offset() + 1)) {
             return;
         }
-        if (new DeadLetter(record.offset(), record.key(), record.value(), record.headers()).heapBytes() > MAX_RECORD_BYTES) {
+        if (new DeadLetter(record.offset(), record.key(), record.value(), record.headers()).heapBytes()
+                > MAX_RECORD_BYTES) {
             add(omitted(next(), TOO_LARGE));
             return;
         }
@@ -162,6 +163,8 @@ final class DeadLetterRound {
 
     /** A view would keep the whole read in memory while the letter waits. */
     private static @Nullable ByteBuffer copy(@Nullable ByteBuffer view) {
-        return view == null ? null : ByteBuffer.allocate(view.remaining()).put(view.duplicate()).flip();
+        return view == null
+                ? null
+                : ByteBuffer.allocate(view.remaining()).put(view.duplicate()).flip();
     }
 }

@@ -20,7 +20,9 @@ record DeadLetterTargets(ClusterView view, AclPolicy acls) {
     /** Only for a target without an objection. */
     TopicPartition partition(TopicPartition source, DeadLetters target) {
         TopicState topic = Objects.requireNonNull(view.topics().get(target.topic()));
-        return new TopicPartition(topic.name(), source.partition() % Math.max(1, topic.partitions().size()));
+        return new TopicPartition(
+                topic.name(),
+                source.partition() % Math.max(1, topic.partitions().size()));
     }
 
     /** The broker copies in its own name. Without this check, the right to configure a group would read and write topics. */

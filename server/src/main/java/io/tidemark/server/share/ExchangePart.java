@@ -1,6 +1,5 @@
 package io.tidemark.server.share;
 
-import java.util.stream.Stream;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.Acknowledgement;
 import io.tidemark.groups.share.Acquired;
@@ -13,14 +12,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What one request does in one partition, and which save its response waits for. Guarded by the queue's lock. */
 final class ExchangePart {
     private static final ByteBuffer NO_BATCHES = ByteBuffer.allocate(0);
-    private static final PartError TIMED_OUT =
-            new PartError(ErrorCode.REQUEST_TIMED_OUT, "the queue's coordinator has not stored the acknowledgement in time");
-    private static final String NO_CLAIM = "the queue does not have this partition, or another broker has taken it over";
+    private static final PartError TIMED_OUT = new PartError(
+            ErrorCode.REQUEST_TIMED_OUT, "the queue's coordinator has not stored the acknowledgement in time");
+    private static final String NO_CLAIM =
+            "the queue does not have this partition, or another broker has taken it over";
 
     private final LedQueue queue;
     private final SharePort.Member member;
@@ -122,7 +123,9 @@ final class ExchangePart {
     /** Whether the response must wait. If so, the request is touched when that may have changed. */
     boolean awaitSave(QueueLock.Settling request) {
         long version = Math.max(acknowledgedVersion, acquiredVersion);
-        if (source == null || !source.verifyLive() || (unapplied == null && source.progress().isSaved(version))) {
+        if (source == null
+                || !source.verifyLive()
+                || (unapplied == null && source.progress().isSaved(version))) {
             return false;
         }
         source.progress().hurry(version);
@@ -149,7 +152,9 @@ final class ExchangePart {
         LedPartition partition = source;
         if (partition != null) {
             boolean isLive = partition.verifyLive();
-            if (acknowledges && acknowledgeError == null && (unapplied != null || !partition.progress().isSaved(acknowledgedVersion))) {
+            if (acknowledges
+                    && acknowledgeError == null
+                    && (unapplied != null || !partition.progress().isSaved(acknowledgedVersion))) {
                 acknowledgeError = isLive ? TIMED_OUT : queue.absence(id);
             }
             if (!isLive || fetchError != null || !partition.progress().isSaved(acquiredVersion)) {
@@ -182,7 +187,8 @@ final class ExchangePart {
         if (slices.size() <= 1) {
             return slices.isEmpty() ? NO_BATCHES : slices.get(0);
         }
-        ByteBuffer all = ByteBuffer.allocate(slices.stream().mapToInt(ByteBuffer::remaining).sum());
+        ByteBuffer all = ByteBuffer.allocate(
+                slices.stream().mapToInt(ByteBuffer::remaining).sum());
         slices.forEach(all::put);
         return all.flip();
     }

@@ -1,11 +1,11 @@
 package io.tidemark.server.share;
 
-import io.tidemark.model.TopicId;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.SharePartition;
 import io.tidemark.groups.share.ShareState;
 import io.tidemark.model.Finding;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import java.util.ArrayList;
@@ -92,7 +92,8 @@ final class LedPartition implements QueueLock.Settling {
     }
 
     /** The state, for a change that will be saved; null until it is claimed. */
-    @Nullable SharePartition edit() {
+    @Nullable
+    SharePartition edit() {
         lock.touch(this);
         return progress.records();
     }
@@ -195,7 +196,10 @@ final class LedPartition implements QueueLock.Settling {
     private void onCallEnded() {
         wakeAwaiting();
         SharePartition records = edit();
-        if (records != null && !progress.isFailing() && !progress.isFenced() && records.counts().dead() > 0) {
+        if (records != null
+                && !progress.isFailing()
+                && !progress.isFenced()
+                && records.counts().dead() > 0) {
             queue.host().deadLetters().wake(deadRuns);
         }
     }
@@ -208,7 +212,8 @@ final class LedPartition implements QueueLock.Settling {
     /** At each tick of the queue: drops it if nothing needs it, or else verifies the claim. */
     void onTick() {
         SharePartition records = edit();
-        boolean dropsEarly = records == null || queue.host().limits().stateBytes().isFull();
+        boolean dropsEarly =
+                records == null || queue.host().limits().stateBytes().isFull();
         boolean isUnused = fetches.isEmpty()
                 && awaiting.isEmpty()
                 && lock.nowMs() - usedMs >= (dropsEarly ? LedQueue.TICK_MS : UNUSED_MS);
@@ -224,7 +229,11 @@ final class LedPartition implements QueueLock.Settling {
         SharePartition records = progress.records();
         return records == null
                 ? Optional.empty()
-                : limitWatch.sample(records, progress.settings().maxUnfinished(), log.endOffset(progress.readsCommitted()), lock.nowMs());
+                : limitWatch.sample(
+                        records,
+                        progress.settings().maxUnfinished(),
+                        log.endOffset(progress.readsCommitted()),
+                        lock.nowMs());
     }
 
     private boolean isAtRest(SharePartition records) {

@@ -20,10 +20,11 @@ final class LedQueue implements QueueLock.Settling {
     /** How often claims are verified, and what is unused is dropped. */
     static final int TICK_MS = 10_000;
 
-    static final PartError UNKNOWN = new PartError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker knows no such partition");
+    static final PartError UNKNOWN =
+            new PartError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker knows no such partition");
 
-    private static final PartError NOT_LEADER =
-            new PartError(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition, or has lost its claim of it");
+    private static final PartError NOT_LEADER = new PartError(
+            ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the partition, or has lost its claim of it");
 
     /** The end of a read may start the next on the same thread. After so many the scheduler goes on, which bounds the stack. */
     private static final int MAX_NESTED_READS = 16;
@@ -148,8 +149,14 @@ final class LedQueue implements QueueLock.Settling {
     void read(LedPartition partition, Caller caller, long offset, int maxBytes, Consumer<ReadBatches> onRead) {
         boolean readsCommitted = partition.progress().readsCommitted();
         int depth = (lock.depth() + 1) % MAX_NESTED_READS;
-        Runnable read = () -> partition.log().read(
-                caller, offset, maxBytes, readsCommitted, result -> lock.runNested(depth, () -> onRead.accept(result)));
+        Runnable read = () -> partition
+                .log()
+                .read(
+                        caller,
+                        offset,
+                        maxBytes,
+                        readsCommitted,
+                        result -> lock.runNested(depth, () -> onRead.accept(result)));
         if (depth == 0) {
             host.scheduler().schedule(Duration.ZERO, read);
         } else {
@@ -192,7 +199,9 @@ final class LedQueue implements QueueLock.Settling {
             refreshSettings();
             sessions.expire();
             partitions().forEach(LedPartition::onTick);
-            findings = partitions().stream().flatMap(partition -> partition.sampleLimit().stream()).toList();
+            findings = partitions().stream()
+                    .flatMap(partition -> partition.sampleLimit().stream())
+                    .toList();
             host.limits().reportIfFull();
         }
         if (partitions.isEmpty()) {

@@ -35,8 +35,10 @@ final class LimitWatch {
         return Optional.of(new Finding(
                 Finding.Kind.QUEUE_AT_LIMIT,
                 subject,
-                "queue " + group + " is at its limit of " + limit + " unfinished records in " + subject + " (" + counts.held() + " held, "
-                        + counts.delayed() + " delayed, " + counts.dead() + " given up), and " + (endOffset - records.next())
+                "queue " + group + " is at its limit of " + limit + " unfinished records in " + subject + " ("
+                        + counts.held() + " held, "
+                        + counts.delayed() + " delayed, " + counts.dead() + " given up), and "
+                        + (endOffset - records.next())
                         + " more wait; find out why they do not finish, or raise share.partition.max.record.locks"));
     }
 }

@@ -36,7 +36,8 @@ final class QueueCalls {
     }
 
     /** Needs no lock. */
-    @Nullable Outage outage() {
+    @Nullable
+    Outage outage() {
         return outage;
     }
 
@@ -63,12 +64,18 @@ final class QueueCalls {
     }
 
     private void sendTo(int brokerId, List<SavedProgress.Call> calls) {
-        List<ShareRequest> requests = calls.stream().map(SavedProgress.Call::request).toList();
-        queue.host().coordinators().send(brokerId, requests, responses -> queue.lock().run(() -> {
-            for (int i = 0; i < calls.size(); i++) {
-                calls.get(i).onResponse().accept(responses.get(i));
-            }
-        }));
+        List<ShareRequest> requests =
+                calls.stream().map(SavedProgress.Call::request).toList();
+        queue.host()
+                .coordinators()
+                .send(
+                        brokerId,
+                        requests,
+                        responses -> queue.lock().run(() -> {
+                            for (int i = 0; i < calls.size(); i++) {
+                                calls.get(i).onResponse().accept(responses.get(i));
+                            }
+                        }));
     }
 
     /** Counts the response to a call that was not given up. */

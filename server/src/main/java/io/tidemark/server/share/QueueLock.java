@@ -1,9 +1,9 @@
 package io.tidemark.server.share;
 
-import java.util.Iterator;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -15,7 +15,14 @@ import java.util.List;
  * @param logStart -1 if it is not known
  * @param release frees the batches and their charge; to be run once, with no lock held
  */
-record ReadBatches(ErrorCode error, String message, long logStart, ByteBuffer bytes, List<RecordBatch> batches, ReadLease lease, Runnable release) {
+record ReadBatches(
+        ErrorCode error,
+        String message,
+        long logStart,
+        ByteBuffer bytes,
+        List<RecordBatch> batches,
+        ReadLease lease,
+        Runnable release) {
     static ReadBatches of(ConsumerFetch.Result result, ReadLease lease, Runnable release) {
         ByteBuffer bytes = result.batches().slice();
         List<RecordBatch> batches = new ArrayList<>();
@@ -25,7 +32,8 @@ record ReadBatches(ErrorCode error, String message, long logStart, ByteBuffer by
             batches.add(batch);
             at += batch.sizeBytes();
         }
-        return new ReadBatches(result.error(), result.message(), result.logStartOffset(), bytes, batches, lease, release);
+        return new ReadBatches(
+                result.error(), result.message(), result.logStartOffset(), bytes, batches, lease, release);
     }
 
     /** The first batches, as many as fit. */

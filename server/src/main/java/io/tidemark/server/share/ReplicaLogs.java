@@ -118,29 +118,43 @@ final class ReplicaLogs implements LedLogs {
         public ShareState reconcile(ShareState state) {
             return ShareEpochs.reconcile(
                     state,
-                    epoch -> replica.tier().epochs().endOf(epoch).map(end -> new ShareEpochs.End(end.epoch(), end.endOffset())),
+                    epoch -> replica.tier()
+                            .epochs()
+                            .endOf(epoch)
+                            .map(end -> new ShareEpochs.End(end.epoch(), end.endOffset())),
                     replica.log().end().offset(),
                     rules);
         }
 
         @Override
         public void findStart(String start, boolean readsCommitted, Consumer<OptionalLong> callback) {
-            OffsetQuery.Position position = start.equals("latest") ? OffsetQuery.Position.LATEST : OffsetQuery.Position.EARLIEST;
+            OffsetQuery.Position position =
+                    start.equals("latest") ? OffsetQuery.Position.LATEST : OffsetQuery.Position.EARLIEST;
             long timestampMs = 0;
             if (start.startsWith(BY_DURATION)) {
                 Duration age = Duration.parse(start.substring(BY_DURATION.length()));
                 Duration sinceEpoch = Duration.ofMillis(clock.earliestWallMs());
                 position = OffsetQuery.Position.TIMESTAMP;
-                timestampMs = age.compareTo(sinceEpoch) < 0 ? sinceEpoch.minus(age).toMillis() : 0;
+                timestampMs =
+                        age.compareTo(sinceEpoch) < 0 ? sinceEpoch.minus(age).toMillis() : 0;
             }
-            OffsetQuery query = new OffsetQuery(name(), replica.topicId(), -1, position, timestampMs, isolation(readsCommitted));
+            OffsetQuery query =
+                    new OffsetQuery(name(), replica.topicId(), -1, position, timestampMs, isolation(readsCommitted));
             // The start is the queue's, and no member's.
-            api.offsets().list(Caller.ANONYMOUS, List.of(query), () -> true, lookups -> callback.accept(
-                    lookups.get(0) instanceof OffsetLookup.Found found ? OptionalLong.of(found.offset()) : OptionalLong.empty()));
+            api.offsets()
+                    .list(
+                            Caller.ANONYMOUS,
+                            List.of(query),
+                            () -> true,
+                            lookups -> callback.accept(
+                                    lookups.get(0) instanceof OffsetLookup.Found found
+                                            ? OptionalLong.of(found.offset())
+                                            : OptionalLong.empty()));
         }
 
         @Override
-        public void read(Caller caller, long offset, int maxBytes, boolean readsCommitted, Consumer<ReadBatches> callback) {
+        public void read(
+                Caller caller, long offset, int maxBytes, boolean readsCommitted, Consumer<ReadBatches> callback) {
             ReadLease lease = api.fetch().lease();
             ConsumerFetch.Request request = new ConsumerFetch.Request(
                     0,

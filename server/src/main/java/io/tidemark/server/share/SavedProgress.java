@@ -66,7 +66,8 @@ final class SavedProgress {
     }
 
     /** Null until the claim has succeeded. */
-    @Nullable SharePartition records() {
+    @Nullable
+    SharePartition records() {
         return records;
     }
 
@@ -197,12 +198,17 @@ final class SavedProgress {
             begin(state);
             return;
         }
-        String start = state.next() == ShareState.LOG_START ? "earliest" : claimed.policy().start();
+        String start = state.next() == ShareState.LOG_START
+                ? "earliest"
+                : claimed.policy().start();
         boolean readsCommitted = readsCommitted();
         long number = calls;
         isCalling = true;
-        queue.lock().afterwards(() -> log.findStart(
-                start, readsCommitted, found -> queue.lock().run(() -> ifCurrent(number, () -> onStart(state, found)))));
+        queue.lock()
+                .afterwards(() -> log.findStart(
+                        start,
+                        readsCommitted,
+                        found -> queue.lock().run(() -> ifCurrent(number, () -> onStart(state, found)))));
     }
 
     private void onStart(ShareState state, OptionalLong start) {
@@ -219,7 +225,8 @@ final class SavedProgress {
         failures = 0;
         dueMs = QueueLock.NEVER;
         if (log.lasts()) {
-            records = new SharePartition(log.reconcile(state), settings(), deadLetters, queue.host().rules(), queue.nowMs());
+            records = new SharePartition(
+                    log.reconcile(state), settings(), deadLetters, queue.host().rules(), queue.nowMs());
         } else {
             isFenced = true;
         }
@@ -233,7 +240,8 @@ final class SavedProgress {
     /** Those in force. */
     ShareSettings settings() {
         ShareSettings own = queue.settings();
-        boolean isMemoryLow = isCoordinatorLow || queue.host().limits().stateBytes().isFull();
+        boolean isMemoryLow =
+                isCoordinatorLow || queue.host().limits().stateBytes().isFull();
         return new ShareSettings(
                 own.lockMs(),
                 policyDeliveryLimit > 0 ? policyDeliveryLimit : own.deliveryLimit(),

@@ -10,7 +10,8 @@ final class SessionConnections {
     private final IdentityHashMap<Object, List<SharePort.Member>> members = new IdentityHashMap<>();
 
     synchronized void add(SharePort.Member member) {
-        members.computeIfAbsent(member.connection(), connection -> new ArrayList<>(1)).add(member);
+        members.computeIfAbsent(member.connection(), connection -> new ArrayList<>(1))
+                .add(member);
     }
 
     synchronized void remove(SharePort.Member member) {

@@ -38,7 +38,12 @@ final class ShareExchange implements QueueLock.Settling {
     private long deadlineMs = QueueLock.NEVER;
     private boolean hasResponded;
 
-    ShareExchange(LedQueue queue, ShareSession session, Caller caller, SharePort.Member member, Consumer<SharePort.Result> callback) {
+    ShareExchange(
+            LedQueue queue,
+            ShareSession session,
+            Caller caller,
+            SharePort.Member member,
+            Consumer<SharePort.Result> callback) {
         this.queue = queue;
         this.session = session;
         this.caller = caller;
@@ -93,11 +98,13 @@ final class ShareExchange implements QueueLock.Settling {
 
     /** A partition for which there is no memory yet just has no records. */
     private Optional<LedPartition> useForFetch(PartitionId id, Map<PartitionId, Optional<LedPartition>> used) {
-        return used.computeIfAbsent(id, same -> use(id, error -> {
-            if (error.error() != ErrorCode.REQUEST_TIMED_OUT) {
-                part(id).failFetch(error);
-            }
-        }));
+        return used.computeIfAbsent(
+                id,
+                same -> use(id, error -> {
+                    if (error.error() != ErrorCode.REQUEST_TIMED_OUT) {
+                        part(id).failFetch(error);
+                    }
+                }));
     }
 
     private Optional<LedPartition> use(PartitionId id, Consumer<PartError> onError) {
@@ -105,7 +112,8 @@ final class ShareExchange implements QueueLock.Settling {
             Optional<TopicPartition> name = queue.host().logs().nameOf(id);
             Optional<PartError> refusal = name.isEmpty()
                     ? Optional.of(LedQueue.UNKNOWN)
-                    : refusals.computeIfAbsent(name.get().topic(), topic -> Optional.ofNullable(ShareApi.refusal(caller, topic)));
+                    : refusals.computeIfAbsent(
+                            name.get().topic(), topic -> Optional.ofNullable(ShareApi.refusal(caller, topic)));
             if (refusal.isPresent()) {
                 onError.accept(refusal.get());
                 return Optional.empty();

@@ -38,9 +38,16 @@ public final class ShareFeature implements BrokerFeature {
     public void beforeListening(BrokerAssembly broker, RequestLayer requests) {
         BrokerEnvironment environment = context.environment();
         ShareLimits limits = ShareLimits.of(
-                environment.budget().heapBytes(), broker.groupOverrides().maxShareSessions(), requests.budgets(), environment.clock());
+                environment.budget().heapBytes(),
+                broker.groupOverrides().maxShareSessions(),
+                requests.budgets(),
+                environment.clock());
         limits.publish(environment.registry(), context.health());
-        ShareRoute route = new ShareRoute(context, broker.groups(), broker.peers().queues(), stored -> running().leader().attend(stored));
+        ShareRoute route = new ShareRoute(
+                context,
+                broker.groups(),
+                broker.peers().queues(),
+                stored -> running().leader().attend(stored));
         ShareHost host = new ShareHost(
                 environment.clock(),
                 environment.scheduler(),
@@ -53,7 +60,9 @@ public final class ShareFeature implements BrokerFeature {
                 limits,
                 new ShareMeters(environment.registry(), limits.stateBytes()));
         ShareLeader leader = new ShareLeader(
-                host, () -> context.metadata().view().format(), () -> broker.readiness().state() == BrokerState.STOPPING);
+                host,
+                () -> context.metadata().view().format(),
+                () -> broker.readiness().state() == BrokerState.STOPPING);
         running = new Running(leader, route, new ShareApi(leader));
         context.health().add(leader::findings);
         context.health().add(leader::partitionsAtLimit);

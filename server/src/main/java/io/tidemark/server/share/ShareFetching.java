@@ -129,7 +129,8 @@ final class ShareFetching implements QueueLock.Settling {
         isReading = true;
         reads++;
         partition.beginRead();
-        queue.read(partition, exchange.caller(), next.offset(), maxBytes, read -> onRead(partition, next.offset(), read));
+        queue.read(
+                partition, exchange.caller(), next.offset(), maxBytes, read -> onRead(partition, next.offset(), read));
         return true;
     }
 
@@ -157,7 +158,8 @@ final class ShareFetching implements QueueLock.Settling {
     /** Null for errors that pass or that the queue handles: Kafka's consumer would throw them at the application. */
     private static @Nullable PartError errorForMember(ReadBatches read) {
         return switch (read.error()) {
-            case AUTHORIZATION_FAILED, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR -> new PartError(read.error(), read.message());
+            case AUTHORIZATION_FAILED, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR ->
+                new PartError(read.error(), read.message());
             default -> null;
         };
     }
@@ -182,7 +184,11 @@ final class ShareFetching implements QueueLock.Settling {
         }
         List<Integer> sent = acquired.batches();
         // A second read of new records would add few, and cost a copy of them all.
-        floors.put(partition.id(), readsNew ? Long.MAX_VALUE : batches.get(sent.get(sent.size() - 1)).last() + 1);
+        floors.put(
+                partition.id(),
+                readsNew
+                        ? Long.MAX_VALUE
+                        : batches.get(sent.get(sent.size() - 1)).last() + 1);
         if (records == 0) {
             exchange.session().onServed(partition.id());
         }

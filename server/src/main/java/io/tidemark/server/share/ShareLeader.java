@@ -1,6 +1,5 @@
 package io.tidemark.server.share;
 
-import java.util.concurrent.ConcurrentMap;
 import io.tidemark.groups.ShareResponse;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
@@ -10,6 +9,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.SharePort;
 import java.util.List;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -45,7 +45,8 @@ final class ShareLeader implements SharePort {
             return () -> {};
         }
         AtomicReference<@Nullable ShareExchange> started = new AtomicReference<>();
-        LedQueue queue = inQueue(request.member().group(), found -> started.set(found.sessions().start(caller, request, callback)));
+        LedQueue queue = inQueue(
+                request.member().group(), found -> started.set(found.sessions().start(caller, request, callback)));
         ShareExchange exchange = started.get();
         return exchange == null ? () -> {} : () -> queue.lock().run(exchange::endFetch);
     }
@@ -65,9 +66,11 @@ final class ShareLeader implements SharePort {
 
     /** Claims the partition if this broker leads it, so that its delays run and its dead letters are copied without any member. */
     void attend(ShareResponse.Unattended stored) {
-        inQueue(stored.group(), queue -> queue.use(stored.partition(), error -> {})
-                .filter(partition -> stored.leaderEpoch() < 0)
-                .ifPresent(queue::verify));
+        inQueue(
+                stored.group(),
+                queue -> queue.use(stored.partition(), error -> {})
+                        .filter(partition -> stored.leaderEpoch() < 0)
+                        .ifPresent(queue::verify));
     }
 
     void onMetadata() {
@@ -94,7 +97,9 @@ final class ShareLeader implements SharePort {
     }
 
     List<Finding> partitionsAtLimit() {
-        return queues.values().stream().flatMap(queue -> queue.findings().stream()).toList();
+        return queues.values().stream()
+                .flatMap(queue -> queue.findings().stream())
+                .toList();
     }
 
     /** After the listeners have closed. */

@@ -33,7 +33,8 @@ record ShareLimits(Limit stateBytes, Limit sessions, Limit sessionBytes, Limit r
     /** Makes the limits show in the metrics, and their refusals in {@code cluster health}. */
     void publish(MeterRegistry registry, HealthChecks health) {
         String moreHeap = "give the broker more heap (TIDEMARK_HEAP_OPTS)";
-        stateBytes.onRefusal(health.budget(stateBytes.resource(), "lower share.partition.max.record.locks, or " + moreHeap));
+        stateBytes.onRefusal(
+                health.budget(stateBytes.resource(), "lower share.partition.max.record.locks, or " + moreHeap));
         sessions.onRefusal(health.budget(sessions.resource(), "raise group.share.max.share.sessions"));
         sessionBytes.onRefusal(health.budget(sessionBytes.resource(), moreHeap));
         for (Limit limit : List.of(stateBytes, sessions, sessionBytes)) {
@@ -42,7 +43,8 @@ record ShareLimits(Limit stateBytes, Limit sessions, Limit sessionBytes, Limit r
     }
 
     /** Null if it was admitted. */
-    @Nullable PartError addSession(long sizeBytes) {
+    @Nullable
+    PartError addSession(long sizeBytes) {
         if (!sessions.tryAdd(1)) {
             return new PartError(ErrorCode.THROTTLED, sessions.hit());
         }
@@ -54,7 +56,8 @@ record ShareLimits(Limit stateBytes, Limit sessions, Limit sessionBytes, Limit r
     }
 
     /** Null if it was admitted. */
-    @Nullable PartError resizeSession(long growthBytes) {
+    @Nullable
+    PartError resizeSession(long growthBytes) {
         if (growthBytes <= 0) {
             sessionBytes.add(growthBytes);
         } else if (!sessionBytes.tryAdd(growthBytes)) {
@@ -71,7 +74,8 @@ record ShareLimits(Limit stateBytes, Limit sessions, Limit sessionBytes, Limit r
     }
 
     /** Null if a share partition may be added. Queues that are already served have a reserve, for the partitions of a failed broker. */
-    @Nullable PartError refusalOfPartition(boolean isFirstOfQueue) {
+    @Nullable
+    PartError refusalOfPartition(boolean isFirstOfQueue) {
         boolean isFull = isFirstOfQueue ? stateBytes.isFull() : stateBytes.isReserveFull();
         return isFull ? new PartError(ErrorCode.REQUEST_TIMED_OUT, stateBytes.hit()) : null;
     }

@@ -35,7 +35,11 @@ final class ShareRoute implements ShareHost.Coordinators, SharePeers.Receiver {
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private volatile boolean isClosed;
 
-    ShareRoute(BrokerContext context, ShardLoop coordinator, SharePeers peers, Consumer<ShareResponse.Unattended> localLeader) {
+    ShareRoute(
+            BrokerContext context,
+            ShardLoop coordinator,
+            SharePeers peers,
+            Consumer<ShareResponse.Unattended> localLeader) {
         this.localBrokerId = context.config().brokerId();
         this.view = context.metadata()::view;
         this.scheduler = context.environment().scheduler();
@@ -47,7 +51,8 @@ final class ShareRoute implements ShareHost.Coordinators, SharePeers.Receiver {
     @Override
     public int brokerOf(String group) {
         return Optional.ofNullable(view.get().topics().get(TopicNames.OFFSETS))
-                .map(topic -> topic.partitions().get(ShardLoop.partitionOf(group, topic.partitions().size())))
+                .map(topic -> topic.partitions()
+                        .get(ShardLoop.partitionOf(group, topic.partitions().size())))
                 .map(PartitionState::leader)
                 .orElse(PartitionState.NO_LEADER);
     }
@@ -60,7 +65,8 @@ final class ShareRoute implements ShareHost.Coordinators, SharePeers.Receiver {
         } else if (broker != null) {
             peers.save(broker, requests, callback);
         } else {
-            callback.accept(SharePeers.unavailable(requests, "the queue's partition of " + TopicNames.OFFSETS + " has no leader"));
+            callback.accept(SharePeers.unavailable(
+                    requests, "the queue's partition of " + TopicNames.OFFSETS + " has no leader"));
         }
     }
 
@@ -86,7 +92,8 @@ final class ShareRoute implements ShareHost.Coordinators, SharePeers.Receiver {
     private ShareRequest withToken(ShareRequest request) {
         long token = coordinator.newToken();
         if (request instanceof ShareRequest.Save save) {
-            return new ShareRequest.Save(token, save.group(), save.partition(), save.claim(), save.sequence(), save.state());
+            return new ShareRequest.Save(
+                    token, save.group(), save.partition(), save.claim(), save.sequence(), save.state());
         }
         ShareRequest.Claim claim = (ShareRequest.Claim) request;
         return new ShareRequest.Claim(token, claim.group(), claim.partition(), claim.leaderEpoch());
@@ -118,7 +125,8 @@ final class ShareRoute implements ShareHost.Coordinators, SharePeers.Receiver {
         for (ShareResponse.Unattended each : stored) {
             now.topic(each.partition().topic())
                     .map(topic -> topic.partitions().get(each.partition().partition()))
-                    .ifPresent(state -> byLeader.computeIfAbsent(state.leader(), id -> new ArrayList<>()).add(each));
+                    .ifPresent(state -> byLeader.computeIfAbsent(state.leader(), id -> new ArrayList<>())
+                            .add(each));
         }
         byLeader.forEach((id, partitions) -> {
             BrokerRegistration leader = now.brokers().get(id);

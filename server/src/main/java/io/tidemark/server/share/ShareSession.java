@@ -48,7 +48,9 @@ final class ShareSession {
     }
 
     long sizeBytes() {
-        return BYTES + 2L * (member.group().length() + member.id().length()) + (long) partitions.size() * PARTITION_BYTES;
+        return BYTES
+                + 2L * (member.group().length() + member.id().length())
+                + (long) partitions.size() * PARTITION_BYTES;
     }
 
     /** The partitions that the fetch would add. */
@@ -59,7 +61,11 @@ final class ShareSession {
     }
 
     long growthBytes(List<PartitionId> added, SortedSet<PartitionId> forgotten) {
-        return (added.size() - forgotten.stream().filter(id -> partitions.contains(id)).count()) * PARTITION_BYTES;
+        return (added.size()
+                        - forgotten.stream()
+                                .filter(id -> partitions.contains(id))
+                                .count())
+                * PARTITION_BYTES;
     }
 
     /** Also ends the fetch before, which has the old partitions. */

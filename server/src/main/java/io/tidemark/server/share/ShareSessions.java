@@ -33,7 +33,8 @@ final class ShareSessions {
     }
 
     /** Null if the request is refused. */
-    @Nullable ShareExchange start(Caller caller, SharePort.Request request, Consumer<SharePort.Result> callback) {
+    @Nullable
+    ShareExchange start(Caller caller, SharePort.Request request, Consumer<SharePort.Result> callback) {
         SharePort.Member member = request.member();
         ShareSession known = byMember.get(member.id());
         PartError refusal = check(caller, request, known);
@@ -73,14 +74,17 @@ final class ShareSessions {
         if (known != null && !known.principal().equals(caller.principal())) {
             return new PartError(
                     ErrorCode.AUTHORIZATION_FAILED,
-                    caller.refuse("the member's share session belongs to another principal than " + caller.principal()).orElseThrow());
+                    caller.refuse("the member's share session belongs to another principal than " + caller.principal())
+                            .orElseThrow());
         }
         if (request.epoch() == SharePort.OPEN) {
             return null;
         }
         // Tidemark's client has one stream for a share session, so a request on another is a late one.
-        if (known == null || (request.member().isNative() && !isOn(known, request.member().connection()))) {
-            return new PartError(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, "the member has no share session on this broker");
+        if (known == null
+                || (request.member().isNative() && !isOn(known, request.member().connection()))) {
+            return new PartError(
+                    ErrorCode.FETCH_SESSION_ID_NOT_FOUND, "the member has no share session on this broker");
         }
         return request.epoch() == SharePort.CLOSE || request.epoch() == known.nextEpoch()
                 ? null
@@ -128,7 +132,10 @@ final class ShareSessions {
 
     void expire() {
         long idleSinceMs = queue.nowMs() - IDLE_MS - queue.settings().lockMs();
-        byMember.values().stream().filter(session -> session.isIdleSince(idleSinceMs)).toList().forEach(this::remove);
+        byMember.values().stream()
+                .filter(session -> session.isIdleSince(idleSinceMs))
+                .toList()
+                .forEach(this::remove);
     }
 
     void removeAll() {

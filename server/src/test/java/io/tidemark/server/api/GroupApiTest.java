@@ -182,7 +182,9 @@ final class GroupApiTest {
                         allowed,
                         new GroupEvent.Validation("g", allowed),
                         new ShareRequest.DeleteStates(1, "g", new TreeSet<>(List.of("open"))));
-        assertThat(audited).filteredOn(line -> line.endsWith("DONE")).containsExactly("AlterOffsets DONE", "DeleteOffsets DONE");
+        assertThat(audited)
+                .filteredOn(line -> line.endsWith("DONE"))
+                .containsExactly("AlterOffsets DONE", "DeleteOffsets DONE");
     }
 
     @Test

@@ -1,17 +1,17 @@
 package io.tidemark.server.broker;
 
-import io.tidemark.model.BrokerPolicy;
-import io.tidemark.model.StorageFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.tidemark.groups.Topics;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;

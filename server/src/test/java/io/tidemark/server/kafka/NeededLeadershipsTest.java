@@ -89,9 +89,13 @@ final class NeededLeadershipsTest {
         var listed = new ListOffsetsMessages.Topic(topic, List.of(new ListOffsetsMessages.Partition(index, -1, -1)));
         var ended = new OffsetForLeaderEpochMessages.Topic(
                 topic, List.of(new OffsetForLeaderEpochMessages.Partition(index, -1, 0)));
-        var shared = new ShareAcknowledgeMessages.Topic(id, List.of(new ShareAcknowledgeMessages.Partition(index, List.of())));
+        var shared = new ShareAcknowledgeMessages.Topic(
+                id, List.of(new ShareAcknowledgeMessages.Partition(index, List.of())));
         return List.of(
-                needs(ShareFetchMessages.API, new ShareFetchMessages.Request("g", "m", 0, 0, 0, 0, 0, 0, 0, false, List.of(shared), List.of())),
+                needs(
+                        ShareFetchMessages.API,
+                        new ShareFetchMessages.Request(
+                                "g", "m", 0, 0, 0, 0, 0, 0, 0, false, List.of(shared), List.of())),
                 needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(produced))),
                 needs(ProduceMessages.API, new ProduceMessages.Request(null, 1, 0, List.of(producedById))),
                 needs(FetchMessages.API, fetch(topic, new UUID(0, 0), index)),

@@ -67,7 +67,8 @@ final class QueueLagTest {
     }
 
     private static QueueLag lag(ShareState state, Lag measured) {
-        QueueProgress progress = new QueueProgress(new TopicPartition("orders", 0), new TopicId(1, 1), ShareTotals.of(state));
+        QueueProgress progress =
+                new QueueProgress(new TopicPartition("orders", 0), new TopicId(1, 1), ShareTotals.of(state));
         return QueueLag.of(progress, Map.of(progress.position(), measured));
     }
 }

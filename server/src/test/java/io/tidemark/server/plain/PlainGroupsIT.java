@@ -188,8 +188,9 @@ final class PlainGroupsIT {
         List<String> values = publish(1, "jobs", "job");
         Received<SubscribeQueueResponse> received = new Received<>();
         StreamObserver<SubscribeQueueRequest> requests = work("jobs", received);
-        Supplier<List<SubscribeQueueResponse.Delivery>> deliveries =
-                () -> received.messages().stream().flatMap(each -> each.getDeliveriesList().stream()).toList();
+        Supplier<List<SubscribeQueueResponse.Delivery>> deliveries = () -> received.messages().stream()
+                .flatMap(each -> each.getDeliveriesList().stream())
+                .toList();
 
         for (int i = 0; i <= PARTITIONS; i++) {
             int count = i + 1;
@@ -204,8 +205,12 @@ final class PlainGroupsIT {
         received.awaitEnd();
 
         assertThat(received.failure()).isNull();
-        assertThat(deliveries.get()).map(each -> each.getRecord().getValue().toStringUtf8()).hasSameElementsAs(values);
-        assertThat(deliveries.get()).map(SubscribeQueueResponse.Delivery::getDeliveryCount).containsExactlyInAnyOrder(1, 1, 1, 1, 2);
+        assertThat(deliveries.get())
+                .map(each -> each.getRecord().getValue().toStringUtf8())
+                .hasSameElementsAs(values);
+        assertThat(deliveries.get())
+                .map(SubscribeQueueResponse.Delivery::getDeliveryCount)
+                .containsExactlyInAnyOrder(1, 1, 1, 1, 2);
         assertThat(received.messages().stream().flatMap(each -> each.getConfirmationsList().stream()))
                 .hasSize(PARTITIONS + 1)
                 .allMatch(each -> each.getError() == ErrorCode.ERROR_CODE_NONE);

@@ -105,11 +105,13 @@ final class GroupOverridesTest {
         assertThat(stock.toStore("g", unsetAll, "ann").set()).isEmpty();
 
         var named = stock.toStore("g", set(topic, "dlq.a"), "ann").appliedTo(Map.of());
-        for (SettingsChange removal : List.of(unsetAll, new SettingsChange(new TreeMap<>(), new TreeSet<>(List.of(topic))))) {
+        for (SettingsChange removal :
+                List.of(unsetAll, new SettingsChange(new TreeMap<>(), new TreeSet<>(List.of(topic))))) {
             stock.adopt(Map.of("g", named));
             stock.adopt(Map.of("g", stock.toStore("g", removal, "ann").appliedTo(named)));
 
-            assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, "", null, null, null, null));
+            assertThat(stock.queue("g").choices())
+                    .isEqualTo(new QueueSettings.Choices(null, "", null, null, null, null));
             assertThat(stock.groups()).isEmpty();
             assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
         }
@@ -117,7 +119,8 @@ final class GroupOverridesTest {
 
     @Test
     void shouldTellARemovedIsolationLevelAndDeliveryLimitFromAbsentOnes() throws SettingRefusal {
-        Map<String, String> chosen = Map.of("share.isolation.level", "read_committed", "share.delivery.count.limit", "9");
+        Map<String, String> chosen =
+                Map.of("share.isolation.level", "read_committed", "share.delivery.count.limit", "9");
         stock.adopt(Map.of("g", chosen));
         assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, true, 9));
 

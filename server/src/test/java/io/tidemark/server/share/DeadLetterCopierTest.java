@@ -98,7 +98,9 @@ final class DeadLetterCopierTest {
         readError = ErrorCode.THROTTLED;
         wake(new DeadLetters("dlq.jobs", "", false), 0, 1);
 
-        assertThat(confirm()).hasSize(2).allMatch(letter -> letter.value() == null && letter.headers().size() == 6);
+        assertThat(confirm())
+                .hasSize(2)
+                .allMatch(letter -> letter.value() == null && letter.headers().size() == 6);
     }
 
     @Test
@@ -236,10 +238,12 @@ final class DeadLetterCopierTest {
     }
 
     private Cancellable read(ConsumerFetch.Request request, Consumer<List<ConsumerFetch.Result>> callback) {
-        Map.Entry<Long, ByteBuffer> batch = log.floorEntry(request.entries().get(0).fetchOffset());
+        Map.Entry<Long, ByteBuffer> batch =
+                log.floorEntry(request.entries().get(0).fetchOffset());
         ErrorCode error = batch == null && readError == ErrorCode.NONE ? ErrorCode.OFFSET_OUT_OF_RANGE : readError;
         ByteBuffer bytes = batch != null && error == ErrorCode.NONE ? batch.getValue() : ByteBuffer.allocate(0);
-        callback.accept(List.of(new ConsumerFetch.Result(SOURCE, error, "", 1_000, log.firstKey(), bytes, null, -1, -1)));
+        callback.accept(
+                List.of(new ConsumerFetch.Result(SOURCE, error, "", 1_000, log.firstKey(), bytes, null, -1, -1)));
         return () -> {};
     }
 
@@ -249,13 +253,17 @@ final class DeadLetterCopierTest {
         for (int number = 0; number < 3; number++) {
             partitions.put(number, States.partition(number, 1, 0, 1));
         }
-        topics.put(topic, new TopicState(topic, id, new TreeMap<>(Map.of("errors.deadletterqueue.group.enable", "true")), partitions));
+        topics.put(
+                topic,
+                new TopicState(
+                        topic, id, new TreeMap<>(Map.of("errors.deadletterqueue.group.enable", "true")), partitions));
         return new DeadLetters(topic, "ann", true);
     }
 
     private void append(long first, int count, String value) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.ZSTD, 8 << 20, 8 << 20);
-        List<Header> headers = List.of(new Header("trace", UTF_8.encode("t")), new Header("__dlq.errors.topic", UTF_8.encode("earlier")));
+        List<Header> headers = List.of(
+                new Header("trace", UTF_8.encode("t")), new Header("__dlq.errors.topic", UTF_8.encode("earlier")));
         for (int i = 0; i < count; i++) {
             builder.tryAppend(1, UTF_8.encode("k" + (first + i)), ByteBuffer.wrap(value.getBytes(UTF_8)), headers);
         }
@@ -265,12 +273,17 @@ final class DeadLetterCopierTest {
     }
 
     private Claim wake(DeadLetters to, long first, long last) {
-        Run run = new Run(first, last, 2, ShareState.Status.DEAD, 0, "", new ShareState.Dead(ShareState.Cause.REJECTED, to));
+        Run run = new Run(
+                first, last, 2, ShareState.Status.DEAD, 0, "", new ShareState.Dead(ShareState.Cause.REJECTED, to));
         return wake(new ShareState(last + 1, List.of(run), List.of(), run.size()));
     }
 
     private Claim wake(ShareState state) {
-        Claim claim = new Claim("workers", SOURCE, new TopicId(2, 2), new SharePartition(state, ShareSettings.DEFAULTS, null, SafetyRules.ALL, 0));
+        Claim claim = new Claim(
+                "workers",
+                SOURCE,
+                new TopicId(2, 2),
+                new SharePartition(state, ShareSettings.DEFAULTS, null, SafetyRules.ALL, 0));
         copier.wake(claim);
         loops.runAll();
         return claim;
@@ -295,14 +308,17 @@ final class DeadLetterCopierTest {
     }
 
     private static List<String> headers(DeadLetter letter) {
-        return letter.headers().stream().map(header -> header.key() + "=" + text(header.value())).toList();
+        return letter.headers().stream()
+                .map(header -> header.key() + "=" + text(header.value()))
+                .toList();
     }
 
     private static String text(@Nullable ByteBuffer bytes) {
         return bytes == null ? "null" : UTF_8.decode(bytes.duplicate()).toString();
     }
 
-    private record Claim(String group, TopicPartition partition, TopicId topicId, SharePartition state) implements DeadLetterPort.Source {
+    private record Claim(String group, TopicPartition partition, TopicId topicId, SharePartition state)
+            implements DeadLetterPort.Source {
         @Override
         public List<Run> dead() {
             return state.dead(500);

@@ -1,6 +1,7 @@
 package io.tidemark.server.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.testkit.ManualClock;
@@ -90,7 +91,16 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         limits = ShareLimits.of(1L << 30, MAX_SESSIONS, budgets, clock);
         ShareMeters meters = new ShareMeters(registry, limits.stateBytes());
         ShareHost host = new ShareHost(
-                clock, scheduler, Runnable::run, SafetyRules.without(waived), this, this, group -> settings, woken::add, limits, meters);
+                clock,
+                scheduler,
+                Runnable::run,
+                SafetyRules.without(waived),
+                this,
+                this,
+                group -> settings,
+                woken::add,
+                limits,
+                meters);
         leader = new ShareLeader(host, () -> format, () -> isStopping);
         api = new ShareApi(leader);
     }
@@ -192,7 +202,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         void append(int batches, int recordsEach) {
             for (int i = 0; i < batches; i++) {
                 RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1 << 16, 1 << 16);
-                IntStream.range(0, recordsEach).forEach(record -> builder.tryAppend(0, null, ByteBuffer.allocate(20), List.of()));
+                IntStream.range(0, recordsEach)
+                        .forEach(record -> builder.tryAppend(0, null, ByteBuffer.allocate(20), List.of()));
                 RecordBatch batch = RecordBatch.at(builder.build(ProducerStamp.NONE), 0);
                 batch.assign(endOffset(false), 0);
                 byLastOffset.put(batch.lastOffset(), batch.bytes());
@@ -247,7 +258,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         }
 
         @Override
-        public void read(Caller caller, long offset, int maxBytes, boolean readsCommitted, Consumer<ReadBatches> callback) {
+        public void read(
+                Caller caller, long offset, int maxBytes, boolean readsCommitted, Consumer<ReadBatches> callback) {
             if (holdsReads) {
                 held.add(() -> read(caller, offset, maxBytes, readsCommitted, callback));
                 return;
@@ -266,7 +278,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         }
 
         private ByteBuffer batchesFrom(long offset, int maxBytes) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.max(maxBytes, byLastOffset.ceilingEntry(offset).getValue().remaining()));
+            ByteBuffer bytes = ByteBuffer.allocate(Math.max(
+                    maxBytes, byLastOffset.ceilingEntry(offset).getValue().remaining()));
             for (ByteBuffer batch : byLastOffset.tailMap(offset).values()) {
                 if (batch.remaining() > bytes.remaining()) {
                     break;
@@ -299,7 +312,9 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
 
         Reply fetchWithin(int maxWaitMs, int maxRecords, Acknowledgement... acknowledgements) {
             return request(
-                    new SharePort.Fetch(new TreeSet<>(partitions), new TreeSet<>(), maxWaitMs, maxBytes, maxRecords, true), acknowledgements);
+                    new SharePort.Fetch(
+                            new TreeSet<>(partitions), new TreeSet<>(), maxWaitMs, maxBytes, maxRecords, true),
+                    acknowledgements);
         }
 
         Reply acknowledge(Acknowledgement... acknowledgements) {
@@ -318,10 +333,13 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
             }
             CompletableFuture<SharePort.Result> done = new CompletableFuture<>();
             SharePort.Member member = new SharePort.Member("workers", id, connection, isNative);
-            return new Reply(done, api.exchange(caller, new SharePort.Request(member, epoch++, byPartition, fetch), result -> {
-                result.release().run();
-                assertThat(done.complete(result)).as("the first response").isTrue();
-            }));
+            return new Reply(
+                    done, api.exchange(caller, new SharePort.Request(member, epoch++, byPartition, fetch), result -> {
+                        result.release().run();
+                        assertThat(done.complete(result))
+                                .as("the first response")
+                                .isTrue();
+                    }));
         }
     }
 
@@ -338,8 +356,12 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
 
         private static String describe(SharePort.Part part) {
             return "p" + part.partition().partition()
-                    + (part.fetchError() == null ? "" : " fetch:" + part.fetchError().error())
-                    + (part.acknowledgeError() == null ? "" : " ack:" + part.acknowledgeError().error())
+                    + (part.fetchError() == null
+                            ? ""
+                            : " fetch:" + part.fetchError().error())
+                    + (part.acknowledgeError() == null
+                            ? ""
+                            : " ack:" + part.acknowledgeError().error())
                     + part.acquired().stream()
                             .map(range -> " " + range.first() + "-" + range.last() + "x" + range.deliveries())
                             .collect(Collectors.joining());
@@ -347,7 +369,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
 
         List<Long> baseOffsets() {
             List<Long> offsets = new ArrayList<>();
-            RecordBatches.of(result.join().partitions().get(0).batches()).forEach(batch -> offsets.add(batch.baseOffset()));
+            RecordBatches.of(result.join().partitions().get(0).batches())
+                    .forEach(batch -> offsets.add(batch.baseOffset()));
             return offsets;
         }
     }

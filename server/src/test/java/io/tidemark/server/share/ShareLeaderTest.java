@@ -3,6 +3,7 @@ package io.tidemark.server.share;
 import static io.tidemark.server.share.LeaderRig.FIRST;
 import static io.tidemark.server.share.LeaderRig.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.ShareResponse;
 import io.tidemark.groups.share.Acknowledgement;
@@ -52,8 +53,14 @@ final class ShareLeaderTest {
         rig.pass(2L * ShareSessions.IDLE_MS);
 
         ShareLimits limits = rig.limits;
-        assertThat(List.of(limits.stateBytes(), limits.sessions(), limits.sessionBytes(), limits.requestBytes(), limits.responseBytes()))
-                .allSatisfy(limit -> assertThat(limit.used()).as(limit.resource()).isZero());
+        assertThat(List.of(
+                        limits.stateBytes(),
+                        limits.sessions(),
+                        limits.sessionBytes(),
+                        limits.requestBytes(),
+                        limits.responseBytes()))
+                .allSatisfy(
+                        limit -> assertThat(limit.used()).as(limit.resource()).isZero());
         assertThat(rig.registry.get("tidemark.share.fetches").gauge().value()).isZero();
         assertThat(rig.first.watchers).isEmpty();
         assertThat(rig.scheduler.size()).isZero();
@@ -162,13 +169,17 @@ final class ShareLeaderTest {
         rig.first.append(1, 100);
         ann.fetch(0);
         rig.holdsReads = true;
-        List<Reply> replies = IntStream.range(0, 102).mapToObj(i -> rig.worker("w" + i).fetchWithin(0, 1)).toList();
+        List<Reply> replies = IntStream.range(0, 102)
+                .mapToObj(i -> rig.worker("w" + i).fetchWithin(0, 1))
+                .toList();
 
         rig.resume(Coordinator.RESPONDS);
         rig.pass(0);
 
         assertThat(replies.stream().map(Reply::text))
-                .containsExactlyElementsOf(IntStream.range(0, 102).mapToObj(i -> i < 100 ? "p0 " + i + "-" + i + "x1" : "").toList());
+                .containsExactlyElementsOf(IntStream.range(0, 102)
+                        .mapToObj(i -> i < 100 ? "p0 " + i + "-" + i + "x1" : "")
+                        .toList());
     }
 
     @Test
@@ -334,7 +345,9 @@ final class ShareLeaderTest {
     // KAFKA-19389 and KAFKA-19567: fetches that had ended stayed in memory.
     @Test
     void shouldRespondToAllWaitingFetchesWhenTheLeaderMoves() {
-        List<Reply> replies = IntStream.range(0, 200).mapToObj(i -> rig.worker("w" + i, FIRST, SECOND).fetch(1)).toList();
+        List<Reply> replies = IntStream.range(0, 200)
+                .mapToObj(i -> rig.worker("w" + i, FIRST, SECOND).fetch(1))
+                .toList();
         rig.coordinator = Coordinator.HOLDS;
         rig.first.append(1, 10);
         assertThat(rig.limits.responseBytes().used()).isPositive();
@@ -386,7 +399,9 @@ final class ShareLeaderTest {
         rig.pass(ShareExchange.PATIENCE_MS);
 
         assertThat(stuck.text()).isEqualTo("p0 ack:REQUEST_TIMED_OUT");
-        assertThat(rig.leader.findings()).singleElement().satisfies(finding -> assertThat(finding.text()).endsWith("it is down"));
+        assertThat(rig.leader.findings())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.text()).endsWith("it is down"));
         Reply next = bob.fetch(10);
         assertThat(rig.limits.responseBytes().used()).isZero();
         rig.resume(Coordinator.RESPONDS);
@@ -443,7 +458,12 @@ final class ShareLeaderTest {
         rig.first.start = 12;
 
         assertThat(ann.fetch(10, accept(0, 4)).text()).isEqualTo("p0 12-19x1");
-        assertThat(rig.registry.get("tidemark.share.records").tag("event", "removed").counter().count()).isEqualTo(7);
+        assertThat(rig.registry
+                        .get("tidemark.share.records")
+                        .tag("event", "removed")
+                        .counter()
+                        .count())
+                .isEqualTo(7);
     }
 
     @Test
@@ -493,7 +513,8 @@ final class ShareLeaderTest {
         rig.pass(LimitWatch.REPORTED_MS);
         assertThat(rig.leader.partitionsAtLimit()).isEmpty();
         rig.pass(LedQueue.TICK_MS);
-        assertThat(rig.leader.partitionsAtLimit().get(0).text()).contains("workers", "jobs/0", "10 delayed", "3 more wait");
+        assertThat(rig.leader.partitionsAtLimit().get(0).text())
+                .contains("workers", "jobs/0", "10 delayed", "3 more wait");
 
         limit(5, 20);
         rig.pass(LedQueue.TICK_MS);
@@ -538,13 +559,16 @@ final class ShareLeaderTest {
 
     @Test
     void shouldRefuseSessionsBeyondTheLimits() {
-        PartitionId[] many = IntStream.range(0, 100).mapToObj(i -> new PartitionId(FIRST.topic(), i)).toArray(PartitionId[]::new);
+        PartitionId[] many = IntStream.range(0, 100)
+                .mapToObj(i -> new PartitionId(FIRST.topic(), i))
+                .toArray(PartitionId[]::new);
         long taken = rig.limits.sessionBytes().max() - 1_000;
         rig.limits.sessionBytes().add(taken);
         assertThat(rig.worker("large", many).fetch(0).text()).isEqualTo("THROTTLED");
         rig.limits.sessionBytes().add(-taken);
 
-        IntStream.range(0, LeaderRig.MAX_SESSIONS).forEach(i -> rig.worker("w" + i).fetch(0));
+        IntStream.range(0, LeaderRig.MAX_SESSIONS)
+                .forEach(i -> rig.worker("w" + i).fetch(0));
         assertThat(ann.fetch(0).text()).isEqualTo("THROTTLED");
         assertThat(rig.worker("w0").fetch(0).text()).isEqualTo("");
     }
@@ -581,7 +605,10 @@ final class ShareLeaderTest {
         assertThat(ann.fetch(5, accept(0, 5)).text()).isEqualTo("p0 ack:INVALID_RECORD_STATE");
         assertThat(ann.fetch(-1).text()).isEqualTo("INVALID_REQUEST");
         assertThat(rig.worker("").fetch(1).text()).isEqualTo("INVALID_REQUEST");
-        assertThat(rig.worker("lost", new PartitionId(FIRST.topic(), -7)).fetch(1).text()).isEqualTo("p-7 fetch:UNKNOWN_TOPIC_OR_PARTITION");
+        assertThat(rig.worker("lost", new PartitionId(FIRST.topic(), -7))
+                        .fetch(1)
+                        .text())
+                .isEqualTo("p-7 fetch:UNKNOWN_TOPIC_OR_PARTITION");
         rig.format = StorageFormat.QUEUES - 1;
         assertThat(bob.fetch(1).text()).isEqualTo("FORMAT_TOO_OLD");
 
@@ -605,6 +632,7 @@ final class ShareLeaderTest {
         acls.add(new Acl(Acl.Permission.ALLOW, eve.name(), Access.toTopic(Access.Operation.READ, "jobs")));
         assertThat(ann.fetch(5).text()).isEqualTo("p0 0-4x1");
         acls.remove(1);
-        assertThat(ann.fetch(5, accept(0, 4)).text()).isEqualTo("p0 fetch:AUTHORIZATION_FAILED ack:AUTHORIZATION_FAILED");
+        assertThat(ann.fetch(5, accept(0, 4)).text())
+                .isEqualTo("p0 fetch:AUTHORIZATION_FAILED ack:AUTHORIZATION_FAILED");
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.server.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.tidemark.groups.share.Acknowledgement;
 import io.tidemark.groups.share.Acquired;
 import io.tidemark.groups.share.ShareSettings;
@@ -52,14 +53,17 @@ final class ShareThreadsIT {
         ExecutorService threads = Executors.newFixedThreadPool(MEMBERS);
         try {
             List<Future<Boolean>> members = IntStream.range(0, MEMBERS)
-                    .mapToObj(i -> threads.submit(() -> work(rig, rig.worker("w" + i), new Random(seed * MEMBERS + i), accepted)))
+                    .mapToObj(i -> threads.submit(
+                            () -> work(rig, rig.worker("w" + i), new Random(seed * MEMBERS + i), accepted)))
                     .toList();
             IntStream.range(0, BATCHES).forEach(i -> rig.first.append(1, 10));
             // The clock stands still, so no timeout hides a lost wake-up.
-            await().atMost(Duration.ofSeconds(50)).pollInterval(Duration.ofMillis(1)).until(() -> {
-                rig.pass(accepted.size() < RECORDS ? 0 : 1_000);
-                return members.stream().allMatch(Future::isDone);
-            });
+            await().atMost(Duration.ofSeconds(50))
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        rig.pass(accepted.size() < RECORDS ? 0 : 1_000);
+                        return members.stream().allMatch(Future::isDone);
+                    });
             for (Future<Boolean> member : members) {
                 assertThat(member.get()).as("no accepted record came again").isTrue();
             }
@@ -70,13 +74,17 @@ final class ShareThreadsIT {
         assertThat(rig.limits.responseBytes().used()).isZero();
     }
 
-    private static boolean work(LeaderRig rig, LeaderRig.Worker worker, Random random, Set<Long> accepted) throws Exception {
+    private static boolean work(LeaderRig rig, LeaderRig.Worker worker, Random random, Set<Long> accepted)
+            throws Exception {
         boolean isClean = true;
         while (accepted.size() < RECORDS) {
             List<Acquired> ranges = worker.fetch(1 + random.nextInt(20)).result().get().partitions().stream()
                     .flatMap(part -> part.acquired().stream())
                     .toList();
-            List<Long> offsets = ranges.stream().flatMap(range -> LongStream.rangeClosed(range.first(), range.last()).boxed()).toList();
+            List<Long> offsets = ranges.stream()
+                    .flatMap(range ->
+                            LongStream.rangeClosed(range.first(), range.last()).boxed())
+                    .toList();
             isClean &= offsets.stream().noneMatch(accepted::contains);
             switch (random.nextInt(6)) {
                 case 0 -> worker.close().result().get();
@@ -94,9 +102,11 @@ final class ShareThreadsIT {
         return isClean;
     }
 
-    private static void acknowledge(LeaderRig.Worker worker, List<Acquired> ranges, Acknowledgement.Type type) throws Exception {
-        LeaderRig.Reply reply = worker.acknowledge(
-                ranges.stream().map(range -> new Acknowledgement(range.first(), range.last(), type)).toArray(Acknowledgement[]::new));
+    private static void acknowledge(LeaderRig.Worker worker, List<Acquired> ranges, Acknowledgement.Type type)
+            throws Exception {
+        LeaderRig.Reply reply = worker.acknowledge(ranges.stream()
+                .map(range -> new Acknowledgement(range.first(), range.last(), type))
+                .toArray(Acknowledgement[]::new));
         reply.result().get();
         assertThat(reply.text()).isEqualTo(ranges.isEmpty() ? "" : "p0");
     }

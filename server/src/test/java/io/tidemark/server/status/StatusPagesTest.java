@@ -62,7 +62,8 @@ final class StatusPagesTest {
                         9,
                         List.of(
                                 new LagSample.Row("<b>illing", GroupState.STABLE, 2, "orders", 40, 61_000, 0, null),
-                                new LagSample.Row("audit", GroupState.EMPTY, 0, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 3, null)),
+                                new LagSample.Row(
+                                        "audit", GroupState.EMPTY, 0, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 3, null)),
                         7,
                         List.of()),
                 office);

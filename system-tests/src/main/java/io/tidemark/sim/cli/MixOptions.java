@@ -88,7 +88,8 @@ final class MixOptions {
     @Option(
             names = "--queues-one-in",
             paramLabel = "N",
-            description = "one run in N has a queue, of those without a mirror, deletions or the autopilot; 0 for none; default: 8")
+            description =
+                    "one run in N has a queue, of those without a mirror, deletions or the autopilot; 0 for none; default: 8")
     private int queuesOneIn = Mix.ORDINARY.queuesOneIn();
 
     @Option(

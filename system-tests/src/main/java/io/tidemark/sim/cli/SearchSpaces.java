@@ -170,10 +170,16 @@ final class SearchSpaces {
         SearchSpace queues = withQueue(PLAIN);
         SearchSpace calm = queues.steps(4).only();
         return switch (rule) {
-            case SHARE_ACK_WHEN_SAVED, DELIVERY_WHEN_SAVED, SAVE_CHECKS_TOKEN, SAVE_CHECKS_SEQUENCE -> SearchSpace.of(RareSequence.LATE_SAVES);
+            case SHARE_ACK_WHEN_SAVED, DELIVERY_WHEN_SAVED, SAVE_CHECKS_TOKEN, SAVE_CHECKS_SEQUENCE ->
+                SearchSpace.of(RareSequence.LATE_SAVES);
             case ACK_CHECKS_HOLDER -> SearchSpace.of(RareSequence.LOCKS_EXPIRE);
-            case CLAIM_RETIRES_NOTHING, CLAIM_KEEPS_DELAY, DEAD_UNTIL_COPIED -> SearchSpace.of(RareSequence.QUEUE_CHANGES_LEADERS);
-            case CLAIM_CHECKS_EPOCH -> queues.steps(1).only(PROCESS, ZOOKEEPER, OPERATOR).having("unclean").lacking("seek");
+            case CLAIM_RETIRES_NOTHING, CLAIM_KEEPS_DELAY, DEAD_UNTIL_COPIED ->
+                SearchSpace.of(RareSequence.QUEUE_CHANGES_LEADERS);
+            case CLAIM_CHECKS_EPOCH ->
+                queues.steps(1)
+                        .only(PROCESS, ZOOKEEPER, OPERATOR)
+                        .having("unclean")
+                        .lacking("seek");
             case ADDED_PARTITION_FROM_START -> calm.having("latest.* grow");
             case SHARE_SKIPS_ABORTED -> withQueue(TRANSACTIONS).steps(2).only().having("read-committed");
             case LIMIT_CUTS_BATCH -> calm.having("unfinished \\d ");
@@ -264,6 +270,15 @@ final class SearchSpaces {
     private static SearchSpace workloads(int groups, int transactions, int tiers, int mirrors) {
         Mix mix = Mix.ORDINARY;
         return SearchSpace.of(new Mix(
-                mix.families(), mix.steps(), mix.rules(), mix.truncation(), groups, transactions, tiers, mirrors, 0, 0));
+                mix.families(),
+                mix.steps(),
+                mix.rules(),
+                mix.truncation(),
+                groups,
+                transactions,
+                tiers,
+                mirrors,
+                0,
+                0));
     }
 }

@@ -54,7 +54,8 @@ public final class QueueCalls implements GroupListener {
     }
 
     @Override
-    public <Q, A extends Message> void call(SimHost broker, AdminRequest<Q, A, ?> request, Consumer<@Nullable A> response) {
+    public <Q, A extends Message> void call(
+            SimHost broker, AdminRequest<Q, A, ?> request, Consumer<@Nullable A> response) {
         network.<A>call(
                 new SimNetwork.Route(MessageKind.GROUP, client, broker, HEARTBEAT_TIMEOUT),
                 reply -> {
@@ -68,10 +69,13 @@ public final class QueueCalls implements GroupListener {
     }
 
     @SuppressWarnings("unchecked") // a request type belongs to one method
-    private static <Q, A extends Message> Cancellable serve(BrokerApi api, AdminRequest<Q, A, ?> request, Consumer<A> reply) {
+    private static <Q, A extends Message> Cancellable serve(
+            BrokerApi api, AdminRequest<Q, A, ?> request, Consumer<A> reply) {
         return request.message() instanceof QueueHeartbeatRequest heartbeat
-                ? QueueService.heartbeat(api.groups(), Caller.ANONYMOUS, heartbeat, response -> reply.accept((A) response))
-                : new GroupMethods(api.groups(), api.metadata()).call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
+                ? QueueService.heartbeat(
+                        api.groups(), Caller.ANONYMOUS, heartbeat, response -> reply.accept((A) response))
+                : new GroupMethods(api.groups(), api.metadata())
+                        .call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
     }
 
     QueueLane open(SimHost broker) {
@@ -115,9 +119,11 @@ public final class QueueCalls implements GroupListener {
             stream.<QueueResponse>call(
                     STREAM_TIMEOUT,
                     reply -> onRequest(request, reply),
-                    response -> callback.accept(response == null
-                            ? Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response from broker " + broker.id())
-                            : QueueWireMapper.reply(response)));
+                    response -> callback.accept(
+                            response == null
+                                    ? Reply.failed(
+                                            ErrorCode.REQUEST_TIMED_OUT, "no response from broker " + broker.id())
+                                    : QueueWireMapper.reply(response)));
         }
 
         private void onRequest(QueueRequest request, Consumer<@Nullable QueueResponse> reply) {

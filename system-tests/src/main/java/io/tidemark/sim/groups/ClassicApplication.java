@@ -127,7 +127,8 @@ final class ClassicApplication extends Application {
             int bit = 1 << partition.partition();
             int to = partition.partition() % members.size();
             if (IntStream.range(0, members.size())
-                    .noneMatch(i -> i != to && (ClassicBytes.owned(members.get(i).metadata()) & bit) != 0)) {
+                    .noneMatch(
+                            i -> i != to && (ClassicBytes.owned(members.get(i).metadata()) & bit) != 0)) {
                 shares[to] |= bit;
             }
         }

@@ -22,7 +22,10 @@ final class ClassicBytes {
 
     /** Its user data is what all members got together, and a number that tells assignments apart. */
     static Bytes assignment(int own, int all, int round) {
-        return finish(putPartitions(start(), own).putInt(2 * Integer.BYTES).putInt(all).putInt(round));
+        return finish(putPartitions(start(), own)
+                .putInt(2 * Integer.BYTES)
+                .putInt(all)
+                .putInt(round));
     }
 
     static int owned(Bytes subscription) {

@@ -214,7 +214,8 @@ final class GroupChecks {
     private void countConversion(@Nullable Value head, GroupImage before) {
         if (head instanceof ConsumerHead && !before.all(ClassicMember.class).isEmpty()) {
             count.accept(Coverage.UPGRADES);
-        } else if (head instanceof ClassicHead && !before.all(ConsumerMember.class).isEmpty()) {
+        } else if (head instanceof ClassicHead
+                && !before.all(ConsumerMember.class).isEmpty()) {
             count.accept(Coverage.DOWNGRADES);
         }
     }
@@ -329,7 +330,8 @@ final class GroupChecks {
                         image.all(ClassicMember.class).get(sync.member().memberId());
                 return member == null
                         ? GuestChecks.justifies(image, sync, synced)
-                        : image.epoch() == sync.generation() && member.assignment().equals(synced.assignment());
+                        : image.epoch() == sync.generation()
+                                && member.assignment().equals(synced.assignment());
             });
         } else if (response instanceof Assigned assigned && assigned.assignment() != null) {
             require(exchange, 0, "OneAssignment", "G3", image -> {
@@ -407,7 +409,8 @@ final class GroupChecks {
         }
         boolean isBehind = image.guestGeneration(id).orElse(owner.epoch()) != owner.epoch();
         return !image.all(ConsumerMember.class).containsKey(id)
-                || ((isBehind || revived.contains(id)) && !image.holders(partition).contains(id));
+                || ((isBehind || revived.contains(id))
+                        && !image.holders(partition).contains(id));
     }
 
     Violation violation(String name, String rule, String what) {

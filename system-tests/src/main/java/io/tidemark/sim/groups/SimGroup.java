@@ -101,14 +101,16 @@ final class SimGroup {
         }
         return !isConverting
                 && described.equals(members.stream().map(Application::memberId).collect(Collectors.toSet()))
-                && members.stream().allMatch(member -> member.isSettled() && member.epoch() == epochOf(member, description))
+                && members.stream()
+                        .allMatch(member -> member.isSettled() && member.epoch() == epochOf(member, description))
                 && partitions().stream().allMatch(partition -> owners(partition).size() == 1);
     }
 
     /** A guest keeps its generation while its partitions stay. */
     private static int epochOf(Application member, Response description) {
-        ConsumerMember stored =
-                description instanceof ConsumerDescription group ? group.members().get(member.memberId()) : null;
+        ConsumerMember stored = description instanceof ConsumerDescription group
+                ? group.members().get(member.memberId())
+                : null;
         return stored != null && stored.isGuest() ? stored.ownership().epoch() : epochOf(description);
     }
 

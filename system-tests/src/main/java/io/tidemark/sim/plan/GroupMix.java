@@ -84,7 +84,11 @@ final class GroupMix {
         if (own.oneIn(3)) {
             Protocol classic = own.oneIn(3) ? Protocol.EAGER : Protocol.COOPERATIVE;
             members.replaceAll(each -> new MemberPlan(
-                    each.id(), each.group(), own.oneIn(2) ? classic : Protocol.CONSUMER, each.instance(), each.steps()));
+                    each.id(),
+                    each.group(),
+                    own.oneIn(2) ? classic : Protocol.CONSUMER,
+                    each.instance(),
+                    each.steps()));
         }
     }
 

@@ -45,8 +45,8 @@ public record MemberPlan(int id, String group, Protocol protocol, int instance, 
 
     static String text(List<Step> steps) {
         return steps.stream()
-                        .map(step -> " " + word(step.action) + " " + step.atMs + "ms")
-                        .collect(Collectors.joining());
+                .map(step -> " " + word(step.action) + " " + step.atMs + "ms")
+                .collect(Collectors.joining());
     }
 
     /** Reads what follows the word {@code member}. */

@@ -76,13 +76,23 @@ public record Mix(
                 transactionsOneIn,
                 tieredOneIn,
                 mirroredOneIn,
-                autopilotOneIn, queuesOneIn);
+                autopilotOneIn,
+                queuesOneIn);
     }
 
     /** The same with transactions in one plan in so many. */
     public Mix withTransactionsOneIn(int plans) {
         return new Mix(
-                families, steps, rules, truncation, groupsOneIn, plans, tieredOneIn, mirroredOneIn, autopilotOneIn, queuesOneIn);
+                families,
+                steps,
+                rules,
+                truncation,
+                groupsOneIn,
+                plans,
+                tieredOneIn,
+                mirroredOneIn,
+                autopilotOneIn,
+                queuesOneIn);
     }
 
     /** The same with tiered topics in one plan in so many. */
@@ -96,24 +106,53 @@ public record Mix(
                 transactionsOneIn,
                 plans,
                 mirroredOneIn,
-                autopilotOneIn, queuesOneIn);
+                autopilotOneIn,
+                queuesOneIn);
     }
 
     /** The same with a mirror in one plan in so many. */
     public Mix withMirroredOneIn(int plans) {
         return new Mix(
-                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, plans, autopilotOneIn, queuesOneIn);
+                families,
+                steps,
+                rules,
+                truncation,
+                groupsOneIn,
+                transactionsOneIn,
+                tieredOneIn,
+                plans,
+                autopilotOneIn,
+                queuesOneIn);
     }
 
     /** The same with a fleet in one plan in so many. */
     public Mix withAutopilotOneIn(int plans) {
         return new Mix(
-                families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, plans, queuesOneIn);
+                families,
+                steps,
+                rules,
+                truncation,
+                groupsOneIn,
+                transactionsOneIn,
+                tieredOneIn,
+                mirroredOneIn,
+                plans,
+                queuesOneIn);
     }
 
     /** The same with a queue in one plan in so many. */
     public Mix withQueuesOneIn(int plans) {
-        return new Mix(families, steps, rules, truncation, groupsOneIn, transactionsOneIn, tieredOneIn, mirroredOneIn, autopilotOneIn, plans);
+        return new Mix(
+                families,
+                steps,
+                rules,
+                truncation,
+                groupsOneIn,
+                transactionsOneIn,
+                tieredOneIn,
+                mirroredOneIn,
+                autopilotOneIn,
+                plans);
     }
 
     /** The same with another way to truncate. */
@@ -127,6 +166,7 @@ public record Mix(
                 transactionsOneIn,
                 tieredOneIn,
                 mirroredOneIn,
-                autopilotOneIn, queuesOneIn);
+                autopilotOneIn,
+                queuesOneIn);
     }
 }

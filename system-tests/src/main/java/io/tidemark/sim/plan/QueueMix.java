@@ -36,7 +36,9 @@ final class QueueMix {
         // The first fault of a plan with monitoring may have to be alone.
         return plan.shape().times().unresponsiveMs() > 0
                 ? queued
-                : queued.withMoreFaults(drawn.faults().stream().filter(timed -> mix.families().contains(timed.fault().family())).toList());
+                : queued.withMoreFaults(drawn.faults().stream()
+                        .filter(timed -> mix.families().contains(timed.fault().family()))
+                        .toList());
     }
 
     /** The checks of these count on knowing all topics, or all that the offsets topic has. */
@@ -85,11 +87,21 @@ final class QueueMix {
         MessageKind held = random.oneIn(2) ? MessageKind.SAVE_QUEUE : MessageKind.SAVE_QUEUE_ANSWER;
         return List.of(
                 new TimedFault(random.nextInt(lengthMs), onWorkerLink()),
-                new TimedFault(random.nextInt(lengthMs), new NetworkFault.Duplicate(saves, draw.permille(), draw.between(1, LONGEST_DELAY_MS), lastsMs())),
-                new TimedFault(heldMs, new NetworkFault.Hold(held, held == MessageKind.SAVE_QUEUE ? saves : new Link(COORDINATOR, LEADER), lastsMs())),
+                new TimedFault(
+                        random.nextInt(lengthMs),
+                        new NetworkFault.Duplicate(
+                                saves, draw.permille(), draw.between(1, LONGEST_DELAY_MS), lastsMs())),
+                new TimedFault(
+                        heldMs,
+                        new NetworkFault.Hold(
+                                held,
+                                held == MessageKind.SAVE_QUEUE ? saves : new Link(COORDINATOR, LEADER),
+                                lastsMs())),
                 new TimedFault(
                         Math.min(lengthMs, heldMs + random.nextInt(LONGEST_DELAY_MS / 2)),
-                        random.oneIn(4) ? new ProcessFault.Crash(COORDINATOR, draw.downMs()) : new OperatorRequest.Transfer(Target.Role.FOLLOWER)));
+                        random.oneIn(4)
+                                ? new ProcessFault.Crash(COORDINATOR, draw.downMs())
+                                : new OperatorRequest.Transfer(Target.Role.FOLLOWER)));
     }
 
     private SimFault onWorkerLink() {

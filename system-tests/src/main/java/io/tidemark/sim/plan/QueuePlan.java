@@ -18,13 +18,20 @@ public record QueuePlan(Settings settings, int growsAtMs, int seeksAtMs, List<Wo
 
     /** The group's settings. */
     public record Settings(
-            int lockMs, int deliveryLimit, int maxUnfinished, int backoffMs, boolean startsAtLatest, boolean readsCommitted, boolean hasDeadLetters) {
+            int lockMs,
+            int deliveryLimit,
+            int maxUnfinished,
+            int backoffMs,
+            boolean startsAtLatest,
+            boolean readsCommitted,
+            boolean hasDeadLetters) {
         public int maxBackoffMs() {
             return 3 * backoffMs;
         }
 
         private String text() {
-            return "lock " + lockMs + "ms deliveries " + deliveryLimit + " unfinished " + maxUnfinished + " backoff " + backoffMs + "ms"
+            return "lock " + lockMs + "ms deliveries " + deliveryLimit + " unfinished " + maxUnfinished + " backoff "
+                    + backoffMs + "ms"
                     + (startsAtLatest ? " latest" : "")
                     + (readsCommitted ? " read-committed" : "")
                     + (hasDeadLetters ? " dead-letters" : "");
@@ -72,11 +79,19 @@ public record QueuePlan(Settings settings, int growsAtMs, int seeksAtMs, List<Wo
     }
 
     QueuePlan with(Worker added) {
-        return new QueuePlan(settings, growsAtMs, seeksAtMs, Stream.concat(workers.stream(), Stream.of(added)).toList());
+        return new QueuePlan(
+                settings,
+                growsAtMs,
+                seeksAtMs,
+                Stream.concat(workers.stream(), Stream.of(added)).toList());
     }
 
     public QueuePlan without(Worker dropped) {
-        return new QueuePlan(settings, growsAtMs, seeksAtMs, workers.stream().filter(each -> !each.equals(dropped)).toList());
+        return new QueuePlan(
+                settings,
+                growsAtMs,
+                seeksAtMs,
+                workers.stream().filter(each -> !each.equals(dropped)).toList());
     }
 
     /** One line for the queue, and one for each worker. */

@@ -37,32 +37,51 @@ record Calls(SimCluster cluster, ProcessThreads from) {
 
     /** The response is null if none came. */
     void askCoordinator(LongFunction<ShareRequest> request, Consumer<@Nullable Response> callback) {
-        this.<Response>send(MessageKind.GROUP, leaderOf(SimQueue.SHARD), (host, reply) -> {
-            GroupApi groups = host.running().api().groups();
-            var unused = groups.call(Caller.ANONYMOUS, request.apply(groups.newToken()), reply);
-        }, callback);
+        this.<Response>send(
+                MessageKind.GROUP,
+                leaderOf(SimQueue.SHARD),
+                (host, reply) -> {
+                    GroupApi groups = host.running().api().groups();
+                    var unused = groups.call(Caller.ANONYMOUS, request.apply(groups.newToken()), reply);
+                },
+                callback);
     }
 
     /** Writes the keys and values as one batch, with {@code acks=all}. */
     void produce(TopicPartition partition, List<RecordMark> records, Consumer<ErrorCode> callback) {
-        this.<ErrorCode>send(MessageKind.KAFKA_PRODUCE, leaderOf(partition), (host, reply) -> {
-            RecordBatchBuilder batch = new RecordBatchBuilder(Codec.NONE, BATCH_BYTES, BATCH_BYTES);
-            records.forEach(each -> batch.tryAppend(cluster.world().clock().wallMs(), bytes(each.key()), bytes(each.value()), List.of()));
-            List<Produce.Part> parts = List.of(new Produce.Part(partition, -1, batch.build(ProducerStamp.NONE)));
-            Consumer<ErrorCode> checked = host.afterChecks(reply);
-            var unused = host.running().replication().produces()
-                    .produce(new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, parts), results -> checked.accept(results.get(0).error()));
-        }, error -> callback.accept(Objects.requireNonNullElse(error, ErrorCode.REQUEST_TIMED_OUT)));
+        this.<ErrorCode>send(
+                MessageKind.KAFKA_PRODUCE,
+                leaderOf(partition),
+                (host, reply) -> {
+                    RecordBatchBuilder batch = new RecordBatchBuilder(Codec.NONE, BATCH_BYTES, BATCH_BYTES);
+                    records.forEach(each -> batch.tryAppend(
+                            cluster.world().clock().wallMs(), bytes(each.key()), bytes(each.value()), List.of()));
+                    List<Produce.Part> parts =
+                            List.of(new Produce.Part(partition, -1, batch.build(ProducerStamp.NONE)));
+                    Consumer<ErrorCode> checked = host.afterChecks(reply);
+                    var unused = host.running()
+                            .replication()
+                            .produces()
+                            .produce(
+                                    new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, parts),
+                                    results -> checked.accept(results.get(0).error()));
+                },
+                error -> callback.accept(Objects.requireNonNullElse(error, ErrorCode.REQUEST_TIMED_OUT)));
     }
 
-    <A> void send(MessageKind kind, SimHost host, BiConsumer<SimHost, Consumer<A>> serve, Consumer<@Nullable A> callback) {
-        cluster.network().<A>call(new SimNetwork.Route(kind, from, host, TIMEOUT), reply -> {
-            if (host.running().servesClients()) {
-                serve.accept(host, reply::accept);
-            } else {
-                reply.accept(null);
-            }
-        }, callback);
+    <A> void send(
+            MessageKind kind, SimHost host, BiConsumer<SimHost, Consumer<A>> serve, Consumer<@Nullable A> callback) {
+        cluster.network()
+                .<A>call(
+                        new SimNetwork.Route(kind, from, host, TIMEOUT),
+                        reply -> {
+                            if (host.running().servesClients()) {
+                                serve.accept(host, reply::accept);
+                            } else {
+                                reply.accept(null);
+                            }
+                        },
+                        callback);
     }
 
     private SimHost leaderOf(TopicPartition partition) {

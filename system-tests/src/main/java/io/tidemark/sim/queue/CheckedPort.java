@@ -42,10 +42,12 @@ final class CheckedPort implements SharePort {
         Exchange exchange = new Exchange(request, server, queue);
         member = exchange.member();
         checks.onArrived(exchange);
-        request.acknowledgements().forEach((id, all) -> all.forEach(said -> {
-            queue.note(() -> member + " tells broker " + server.id() + " of " + checks.nameOf(id) + ": " + said);
-            histories(id, said).forEach(history -> history.acks.add(new Ack(exchange, said, leaderEpoch(id))));
-        }));
+        request.acknowledgements()
+                .forEach((id, all) -> all.forEach(said -> {
+                    queue.note(
+                            () -> member + " tells broker " + server.id() + " of " + checks.nameOf(id) + ": " + said);
+                    histories(id, said).forEach(history -> history.acks.add(new Ack(exchange, said, leaderEpoch(id))));
+                }));
         if (request.epoch() == CLOSE) {
             queue.hangUps.put(member, Long.MAX_VALUE);
         }
@@ -66,34 +68,52 @@ final class CheckedPort implements SharePort {
         require(exchange.isOpen(), QueueRule.S8, "a second response", exchange);
         exchange.responded = queue.tick();
         exchange.respondedMs = queue.nowMs();
-        List<PartitionId> reported = result.partitions().stream().map(SharePort.Part::partition).toList();
-        boolean isWhole = result.error() != ErrorCode.NONE || reported.containsAll(exchange.request.acknowledgements().keySet());
+        List<PartitionId> reported =
+                result.partitions().stream().map(SharePort.Part::partition).toList();
+        boolean isWhole = result.error() != ErrorCode.NONE
+                || reported.containsAll(exchange.request.acknowledgements().keySet());
         require(isWhole, QueueRule.S8, "no outcome of an acknowledgement", exchange);
         for (SharePort.Part part : result.partitions()) {
-            queue.note(() -> "response to " + exchange + " for " + checks.nameOf(part.partition()) + ": " + part.acquired()
-                    + ", errors " + part.acknowledgeError() + " and " + part.fetchError());
+            queue.note(() -> "response to " + exchange + " for " + checks.nameOf(part.partition()) + ": "
+                    + part.acquired() + ", errors " + part.acknowledgeError() + " and " + part.fetchError());
             onOutcome(exchange, part);
-            LogContents.marks(part.batches()).forEach(batch -> batch.records().forEach(record -> onRecord(exchange, part, record)));
+            LogContents.marks(part.batches())
+                    .forEach(batch -> batch.records().forEach(record -> onRecord(exchange, part, record)));
         }
-        checkSize(exchange, result.partitions().stream().flatMap(part -> part.acquired().stream()).toList());
+        checkSize(
+                exchange,
+                result.partitions().stream()
+                        .flatMap(part -> part.acquired().stream())
+                        .toList());
     }
 
     private void checkSize(Exchange exchange, List<Acquired> ranges) {
-        long records = ranges.stream().mapToLong(range -> range.last() - range.first() + 1).sum();
+        long records = ranges.stream()
+                .mapToLong(range -> range.last() - range.first() + 1)
+                .sum();
         SharePort.Fetch fetch = exchange.request.fetch();
-        require(fetch == null ? records == 0 : (!fetch.isExact() || records <= fetch.maxRecords()), QueueRule.S7, "more records than it asked for", exchange);
-        boolean hasLastAttempt = ranges.stream().anyMatch(range -> range.deliveries() >= queue.settings.deliveryLimit());
+        require(
+                fetch == null ? records == 0 : (!fetch.isExact() || records <= fetch.maxRecords()),
+                QueueRule.S7,
+                "more records than it asked for",
+                exchange);
+        boolean hasLastAttempt =
+                ranges.stream().anyMatch(range -> range.deliveries() >= queue.settings.deliveryLimit());
         require(!hasLastAttempt || records == 1, QueueRule.S7, "other records beside a last attempt", exchange);
     }
 
     private void onOutcome(Exchange exchange, SharePort.Part part) {
-        List<OffsetHistory> histories = exchange.request.acknowledgements().getOrDefault(part.partition(), List.of()).stream()
-                .flatMap(said -> histories(part.partition(), said))
-                .toList();
+        List<OffsetHistory> histories =
+                exchange.request.acknowledgements().getOrDefault(part.partition(), List.of()).stream()
+                        .flatMap(said -> histories(part.partition(), said))
+                        .toList();
         PartError error = part.acknowledgeError();
         if (error == null) {
             for (OffsetHistory history : histories) {
-                Ack ack = history.acks.stream().filter(each -> each.exchange.equals(exchange)).findFirst().orElseThrow();
+                Ack ack = history.acks.stream()
+                        .filter(each -> each.exchange.equals(exchange))
+                        .findFirst()
+                        .orElseThrow();
                 ack.isConfirmed = true;
                 checks.later(() -> deliveries(part.partition()).checkConfirmed(history, ack));
             }
@@ -125,7 +145,10 @@ final class CheckedPort implements SharePort {
     }
 
     private int leaderEpoch(PartitionId id) {
-        return queue.cluster.partitionOf(server.id(), checks.nameOf(id)).map(replica -> replica.view().leaderEpoch()).orElse(-1);
+        return queue.cluster
+                .partitionOf(server.id(), checks.nameOf(id))
+                .map(replica -> replica.view().leaderEpoch())
+                .orElse(-1);
     }
 
     private void require(boolean holds, QueueRule rule, String otherwise, Exchange exchange) {

@@ -15,8 +15,10 @@ record DeadLetters(SimCluster cluster) {
     /** The checks do not keep headers, so those that name the source become the key. */
     DeadLetterWriter writerOf(ProcessThreads broker) {
         return (target, letter, callback) -> {
-            TopicPartition source = new TopicPartition(header(letter, "topic"), Integer.parseInt(header(letter, "partition")));
-            RecordMark record = new RecordMark(0, source + "@" + header(letter, "offset"), LogContents.text(letter.value()));
+            TopicPartition source =
+                    new TopicPartition(header(letter, "topic"), Integer.parseInt(header(letter, "partition")));
+            RecordMark record =
+                    new RecordMark(0, source + "@" + header(letter, "offset"), LogContents.text(letter.value()));
             new Calls(cluster, broker).produce(target, List.of(record), error -> callback.accept(error, ""));
         };
     }

@@ -61,13 +61,19 @@ final class DeliveryChecks {
     private void checkAfter(OffsetHistory history, Delivery earlier, Delivery later) {
         for (Ack ack : history.acks) {
             if (ack.isConfirmedAfter(earlier) && later.follows(ack.exchange, ack.leaderEpoch)) {
-                require(!ack.is(Type.ACCEPT, Type.REJECT), QueueRule.S1, history, () -> later + " follows the confirmed " + ack);
+                require(
+                        !ack.is(Type.ACCEPT, Type.REJECT),
+                        QueueRule.S1,
+                        history,
+                        () -> later + " follows the confirmed " + ack);
                 checkDelay(history, ack, earlier.count, later);
             }
         }
         checkCounts(history, earlier, later);
         require(
-                mayHaveFailed(history, earlier) || history.mayHaveGot(earlier, Type.RETURN) || (hasNewClaim(earlier) && !earlier.exchange.isNative()),
+                mayHaveFailed(history, earlier)
+                        || history.mayHaveGot(earlier, Type.RETURN)
+                        || (hasNewClaim(earlier) && !earlier.exchange.isNative()),
                 QueueRule.S3,
                 history,
                 () -> later + " comes under the lock of " + earlier);
@@ -75,15 +81,24 @@ final class DeliveryChecks {
 
     private void checkCounts(OffsetHistory history, Delivery earlier, Delivery later) {
         boolean mayBeUncounted = !earlier.isSeen && history.mayHaveGot(earlier, Type.RETURN);
-        require(later.count > earlier.count - (mayBeUncounted ? 1 : 0), QueueRule.S2, history, () -> later + " follows " + earlier);
+        require(
+                later.count > earlier.count - (mayBeUncounted ? 1 : 0),
+                QueueRule.S2,
+                history,
+                () -> later + " follows " + earlier);
     }
 
     private void checkDelay(OffsetHistory history, Ack ack, int failures, Delivery later) {
-        long backoffMs = (long) Math.min(queue.settings.maxBackoffMs(), queue.settings.backoffMs() * Math.pow(2, failures - 1));
+        long backoffMs =
+                (long) Math.min(queue.settings.maxBackoffMs(), queue.settings.backoffMs() * Math.pow(2, failures - 1));
         long delayMs = ack.said.delayMs() == Acknowledgement.QUEUE_DELAY ? backoffMs : ack.said.delayMs();
         if (ack.is(Type.RELEASE) && delayMs > 0) {
             queue.count(QueueCoverage.DELAYED);
-            require(mayHavePassed(delayMs, ack.exchange.arrivedMs), QueueRule.S7, history, () -> later + " comes within " + delayMs + " ms of the " + ack);
+            require(
+                    mayHavePassed(delayMs, ack.exchange.arrivedMs),
+                    QueueRule.S7,
+                    history,
+                    () -> later + " comes within " + delayMs + " ms of the " + ack);
         }
     }
 
@@ -91,21 +106,31 @@ final class DeliveryChecks {
     void checkConfirmed(OffsetHistory history, Ack ack) {
         for (Delivery held : history.deliveries) {
             require(
-                    held.exchange.member().equals(ack.exchange.member()) || !isLockedThroughout(history, held, ack.exchange),
+                    held.exchange.member().equals(ack.exchange.member())
+                            || !isLockedThroughout(history, held, ack.exchange),
                     QueueRule.S3,
                     history,
                     () -> "the " + ack + " is confirmed under the lock of " + held);
         }
-        if (ack.is(Type.ACCEPT) && ack.exchange.isNative() && history.deliveries.stream().noneMatch(each -> each.exchange.server.equals(ack.exchange.server))) {
+        if (ack.is(Type.ACCEPT)
+                && ack.exchange.isNative()
+                && history.deliveries.stream().noneMatch(each -> each.exchange.server.equals(ack.exchange.server))) {
             queue.count(QueueCoverage.INHERITED);
         }
     }
 
     /** A leader has just refused the request's acknowledgements of these offsets, which needs one that the member may not hold. */
     void checkRefused(List<OffsetHistory> histories, Exchange refused) {
-        boolean holdsAll = histories.stream().allMatch(history -> history.deliveries.stream()
-                .anyMatch(held -> held.isSeen && held.exchange.member().equals(refused.member()) && isLockedThroughout(history, held, refused)));
-        require(!holdsAll, QueueRule.S3, histories.get(histories.size() - 1), () -> "the holder " + refused + " is refused");
+        boolean holdsAll = histories.stream()
+                .allMatch(history -> history.deliveries.stream()
+                        .anyMatch(held -> held.isSeen
+                                && held.exchange.member().equals(refused.member())
+                                && isLockedThroughout(history, held, refused)));
+        require(
+                !holdsAll,
+                QueueRule.S3,
+                histories.get(histories.size() - 1),
+                () -> "the holder " + refused + " is refused");
     }
 
     private boolean isLockedThroughout(OffsetHistory history, Delivery held, Exchange other) {
@@ -124,8 +149,13 @@ final class DeliveryChecks {
      */
     boolean mayBeExhausted(OffsetHistory history, int storedCount) {
         int limit = queue.settings.deliveryLimit();
-        return history.deliveries.stream().anyMatch(each -> each.count >= limit && each.exchange.responded > claimed && mayHaveFailed(history, each))
-                || (storedCount >= limit && history.acksSince(claimed, Type.RELEASE, Type.RENEW).anyMatch(ack -> ack.exchange.isNative()));
+        return history.deliveries.stream()
+                        .anyMatch(each -> each.count >= limit
+                                && each.exchange.responded > claimed
+                                && mayHaveFailed(history, each))
+                || (storedCount >= limit
+                        && history.acksSince(claimed, Type.RELEASE, Type.RENEW)
+                                .anyMatch(ack -> ack.exchange.isNative()));
     }
 
     private boolean hasNewClaim(Delivery delivery) {

@@ -101,7 +101,9 @@ final class KafkaSession {
 
     private SortedMap<PartitionId, List<Acknowledgement>> renewals() {
         SortedMap<PartitionId, List<Acknowledgement>> renewals = new TreeMap<>(due);
-        renewals.replaceAll((id, all) -> all.stream().map(each -> new Acknowledgement(each.first(), each.last(), Type.RENEW)).toList());
+        renewals.replaceAll((id, all) -> all.stream()
+                .map(each -> new Acknowledgement(each.first(), each.last(), Type.RENEW))
+                .toList());
         return renewals;
     }
 
@@ -112,17 +114,26 @@ final class KafkaSession {
         });
     }
 
-    private void send(int sentEpoch, SortedMap<PartitionId, List<Acknowledgement>> acknowledgements, SharePort.@Nullable Fetch fetch, Consumer<List<Piece>> onSuccess) {
+    private void send(
+            int sentEpoch,
+            SortedMap<PartitionId, List<Acknowledgement>> acknowledgements,
+            SharePort.@Nullable Fetch fetch,
+            Consumer<List<Piece>> onSuccess) {
         Connection used = connection;
-        SharePort.Request request = new SharePort.Request(new SharePort.Member(SimQueue.NAME, worker.memberId(), used, false), sentEpoch, acknowledgements, fetch);
-        worker.calls.<Received>send(MessageKind.KAFKA_FETCH, broker, (host, reply) -> serve(used, request, reply), received -> {
-            if (received == null || received.error() != ErrorCode.NONE) {
-                startOver();
-            } else if (worker.isWorking()) {
-                epoch++;
-                onSuccess.accept(received.pieces());
-            }
-        });
+        SharePort.Request request = new SharePort.Request(
+                new SharePort.Member(SimQueue.NAME, worker.memberId(), used, false),
+                sentEpoch,
+                acknowledgements,
+                fetch);
+        worker.calls.<Received>send(
+                MessageKind.KAFKA_FETCH, broker, (host, reply) -> serve(used, request, reply), received -> {
+                    if (received == null || received.error() != ErrorCode.NONE) {
+                        startOver();
+                    } else if (worker.isWorking()) {
+                        epoch++;
+                        onSuccess.accept(received.pieces());
+                    }
+                });
     }
 
     private void serve(Connection used, SharePort.Request request, Consumer<Received> reply) {
@@ -130,7 +141,11 @@ final class KafkaSession {
         used.port = port;
         var unused = port.exchange(Caller.ANONYMOUS, request, result -> {
             List<Piece> pieces = result.partitions().stream()
-                    .map(part -> new Piece(part.partition(), part.fetchError() != null, LogContents.marks(part.batches()), part.acquired()))
+                    .map(part -> new Piece(
+                            part.partition(),
+                            part.fetchError() != null,
+                            LogContents.marks(part.batches()),
+                            part.acquired()))
                     .toList();
             result.release().run();
             reply.accept(new Received(result.error(), pieces));
@@ -156,7 +171,8 @@ final class KafkaSession {
         CheckedPort port = closed.port;
         connection = new Connection();
         if (port != null) {
-            var unused = port.server.schedule(Duration.ofMillis(worker.random.nextInt(LATEST_HANG_UP_MS)), () -> port.onClosed(closed));
+            var unused = port.server.schedule(
+                    Duration.ofMillis(worker.random.nextInt(LATEST_HANG_UP_MS)), () -> port.onClosed(closed));
         }
     }
 }

@@ -57,7 +57,8 @@ final class KafkaWorker extends Worker {
         GroupRecord.Client client = new GroupRecord.Client(memberId(), "");
         SortedSet<String> topics = isInStep ? null : queue.topics;
         calls.askCoordinator(
-                token -> new ShareRequest.ShareHeartbeat(token, SimQueue.NAME, memberId(), sentEpoch, client, null, topics, false),
+                token -> new ShareRequest.ShareHeartbeat(
+                        token, SimQueue.NAME, memberId(), sentEpoch, client, null, topics, false),
                 callback);
     }
 
@@ -73,7 +74,8 @@ final class KafkaWorker extends Worker {
                     assignment = new TreeSet<>();
                 }
                 case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS -> {}
-                default -> throw QueueRule.S8.violation("the heartbeat of worker " + plan.id() + " ends it with " + failed);
+                default ->
+                    throw QueueRule.S8.violation("the heartbeat of worker " + plan.id() + " ends it with " + failed);
             }
         }
         findLeaders();
@@ -82,8 +84,10 @@ final class KafkaWorker extends Worker {
 
     void findLeaders() {
         leaders.keySet().retainAll(assignment);
-        assignment.forEach(id -> queue.cluster.leader(checks.nameOf(id)).ifPresent(leader -> leaders.putIfAbsent(id, leader)));
-        leaders.values().forEach(id -> sessions.computeIfAbsent(id, same -> new KafkaSession(this, queue.cluster.machine(id))));
+        assignment.forEach(
+                id -> queue.cluster.leader(checks.nameOf(id)).ifPresent(leader -> leaders.putIfAbsent(id, leader)));
+        leaders.values()
+                .forEach(id -> sessions.computeIfAbsent(id, same -> new KafkaSession(this, queue.cluster.machine(id))));
         sessions.values().forEach(KafkaSession::poll);
     }
 

@@ -26,7 +26,8 @@ final class NativeWorker extends Worker implements QueueMember.Owner {
 
     NativeWorker(SimQueue queue, QueueChecks checks, QueuePlan.Worker plan) {
         super(queue, checks, plan);
-        QueueCalls calls = new QueueCalls(queue.site.network(), life.threads(), host -> new CheckedPort(queue, checks, host));
+        QueueCalls calls =
+                new QueueCalls(queue.site.network(), life.threads(), host -> new CheckedPort(queue, checks, host));
         ClusterClient cluster = new ClusterClient(
                 new ClusterClient.Settings(queue.site.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT),
                 life.runtime(),
@@ -68,7 +69,10 @@ final class NativeWorker extends Worker implements QueueMember.Owner {
 
     private Runnable work(HeldRecord held) {
         long offset = held.record().offset();
-        RecordMark record = new RecordMark(offset, LogContents.text(held.record().key()), LogContents.text(held.record().value()));
+        RecordMark record = new RecordMark(
+                offset,
+                LogContents.text(held.record().key()),
+                LogContents.text(held.record().value()));
         Acknowledgement.Type type = process(held.partition(), record, held.deliveries());
         boolean namesDelay = type == Acknowledgement.Type.RELEASE && !queue.isHealed && random.oneIn(2);
         int delayMs = namesDelay ? random.nextInt(LONGEST_DELAY_MS) : QueueWire.QUEUE_DELAY;

@@ -38,7 +38,8 @@ final class OffsetHistory {
 
         /** A deposed leader may still respond with what it had saved before its successor's claim. */
         boolean follows(Exchange other, int otherEpoch) {
-            return other.responded < exchange.arrived || (otherEpoch == leaderEpoch ? other.responded <= exchange.responded : otherEpoch < leaderEpoch);
+            return other.responded < exchange.arrived
+                    || (otherEpoch == leaderEpoch ? other.responded <= exchange.responded : otherEpoch < leaderEpoch);
         }
 
         @Override
@@ -72,7 +73,10 @@ final class OffsetHistory {
         }
 
         boolean isConfirmedAfter(Delivery delivery) {
-            return isConfirmed && mayConcern(delivery) && exchange.arrived > delivery.exchange.responded && leaderEpoch >= delivery.leaderEpoch;
+            return isConfirmed
+                    && mayConcern(delivery)
+                    && exchange.arrived > delivery.exchange.responded
+                    && leaderEpoch >= delivery.leaderEpoch;
         }
 
         @Override
@@ -94,7 +98,9 @@ final class OffsetHistory {
         List<Delivery> own = deliveries.stream()
                 .filter(each -> ack.mayConcern(each) && each.exchange.responded < ack.exchange.arrived)
                 .toList();
-        Optional<Delivery> last = own.stream().filter(each -> each.exchange.server.equals(ack.exchange.server) && each.leaderEpoch == ack.leaderEpoch).reduce((earlier, later) -> later);
+        Optional<Delivery> last = own.stream()
+                .filter(each -> each.exchange.server.equals(ack.exchange.server) && each.leaderEpoch == ack.leaderEpoch)
+                .reduce((earlier, later) -> later);
         return own.stream().anyMatch(each -> each.isDecided && each.record.equals(last.orElse(each).record));
     }
 

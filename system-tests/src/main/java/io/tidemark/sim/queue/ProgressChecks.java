@@ -68,8 +68,12 @@ final class ProgressChecks {
 
     void onCommitted(ShareRecords.Progress progress) {
         ShareState state = stateOf(progress);
-        queue.note(() -> log.partition + " is stored with " + progress.fence() + ", next " + state.next() + ", " + progress.epochs()
-                + state.runs().stream().map(run -> ", " + run.first() + ".." + run.last() + " " + run.status() + " " + run.deliveries()).collect(Collectors.joining()));
+        queue.note(() -> log.partition + " is stored with " + progress.fence() + ", next " + state.next() + ", "
+                + progress.epochs()
+                + state.runs().stream()
+                        .map(run ->
+                                ", " + run.first() + ".." + run.last() + " " + run.status() + " " + run.deliveries())
+                        .collect(Collectors.joining()));
         if (claim != progress.fence().claim()) {
             claim = progress.fence().claim();
             deliveries.onClaim();
@@ -94,7 +98,11 @@ final class ProgressChecks {
     }
 
     private void onSeek(ShareState state) {
-        if (!isInDoubt && !stored.runs().stream().filter(ProgressChecks::isDead).toList().equals(state.runs())) {
+        if (!isInDoubt
+                && !stored.runs().stream()
+                        .filter(ProgressChecks::isDead)
+                        .toList()
+                        .equals(state.runs())) {
             throw QueueRule.S5.violation("a seek in " + log.partition + " makes " + state + " of " + stored);
         }
         queue.count(QueueCoverage.SEEKS);
@@ -141,7 +149,8 @@ final class ProgressChecks {
                 queue.count(QueueCoverage.EXHAUSTED);
             } else if (!isRemoved(offset)) {
                 // A hole in a batch is held like a record, and can reach the limit if its responses are lost.
-                throw QueueRule.S4.violation(name(offset) + (isFinished ? " finishes" : " is given up") + " after only " + history);
+                throw QueueRule.S4.violation(
+                        name(offset) + (isFinished ? " finishes" : " is given up") + " after only " + history);
             }
         }
         if (isFinished && queue.settings.hasDeadLetters()) {
@@ -155,9 +164,11 @@ final class ProgressChecks {
 
     private boolean isSkipped(long offset) {
         List<BatchMark> batches = log.at(offset);
-        Optional<BatchMark> skipped = batches.stream().filter(batch -> log.maySkip(batch, offset)).findFirst();
+        Optional<BatchMark> skipped =
+                batches.stream().filter(batch -> log.maySkip(batch, offset)).findFirst();
         skipped.filter(batch -> !SourceLog.isMarker(batch))
-                .ifPresent(batch -> queue.count(log.hasOutcome(batch, false) ? QueueCoverage.ABORTED : QueueCoverage.REMOVED));
+                .ifPresent(batch ->
+                        queue.count(log.hasOutcome(batch, false) ? QueueCoverage.ABORTED : QueueCoverage.REMOVED));
         return skipped.isPresent() || isOfDeposedLeader(offset);
     }
 
@@ -169,7 +180,9 @@ final class ProgressChecks {
     private boolean isOfDeposedLeader(long offset) {
         RunChecks cluster = queue.cluster.checks();
         return queue.compacted.contains(log.partition.topic())
-                && cluster.notOwed(log.partition).stream().anyMatch(record -> record.offset() == offset && cluster.wasCommittedInVain(log.partition, record))
+                && cluster.notOwed(log.partition).stream()
+                        .anyMatch(record ->
+                                record.offset() == offset && cluster.wasCommittedInVain(log.partition, record))
                 && log.excusesTruncation(offset);
     }
 
@@ -177,29 +190,40 @@ final class ProgressChecks {
         boolean isCopied = letters.of(log.partition, offset).stream()
                 .anyMatch(letter -> letter.value() == null
                         ? isRemoved(offset)
-                        : log.at(offset).stream().anyMatch(batch -> Objects.equals(Objects.requireNonNull(batch.recordAt(offset)).value(), letter.value())));
+                        : log.at(offset).stream()
+                                .anyMatch(batch -> Objects.equals(
+                                        Objects.requireNonNull(batch.recordAt(offset))
+                                                .value(),
+                                        letter.value())));
         if (isCopied) {
             queue.count(QueueCoverage.DEAD_LETTERS);
         } else if (!log.excusesTruncation(offset)) {
-            throw QueueRule.S5.violation(name(offset) + " was given up, and finishes with the dead letters " + letters.of(log.partition, offset));
+            throw QueueRule.S5.violation(name(offset) + " was given up, and finishes with the dead letters "
+                    + letters.of(log.partition, offset));
         }
     }
 
     boolean isSettled() {
         return stored.runs().isEmpty()
-                && queue.cluster.currentLeader(log.partition).filter(leader -> leader.log().end().offset() <= stored.next()).isPresent();
+                && queue.cluster
+                        .currentLeader(log.partition)
+                        .filter(leader -> leader.log().end().offset() <= stored.next())
+                        .isPresent();
     }
 
     /** For the end of a run. Saves name only offsets, so they do not show a new record that is skipped at the offset of a lost one. */
     void checkAllDelivered() {
-        for (BatchMark batch : LogContents.read(queue.cluster.currentLeader(log.partition).orElseThrow().log(), 0)) {
+        for (BatchMark batch : LogContents.read(
+                queue.cluster.currentLeader(log.partition).orElseThrow().log(), 0)) {
             batch.records().stream()
                     .filter(record -> record.offset() >= owedFrom)
-                    .filter(record -> deliveries.at(record.offset()).deliveries.stream().noneMatch(each -> each.record.equals(record)))
+                    .filter(record -> deliveries.at(record.offset()).deliveries.stream()
+                            .noneMatch(each -> each.record.equals(record)))
                     .filter(record -> !log.maySkip(batch, record.offset()))
                     .findFirst()
                     .ifPresent(record -> {
-                        throw QueueRule.S4.violation(record.value() + " at " + name(record.offset()) + " was never delivered");
+                        throw QueueRule.S4.violation(
+                                record.value() + " at " + name(record.offset()) + " was never delivered");
                     });
         }
     }

@@ -68,19 +68,25 @@ final class QueueChecks {
 
     private void onLoss(Lineage.Loss loss) {
         SortedMap<PartitionId, ShareRecords.Progress> kept = new TreeMap<>();
-        loss.kept().stream().flatMap(QueueChecks::states)
-                .forEach(record -> kept.compute(record.key().partitionId(), (id, old) -> (ShareRecords.Progress) record.value()));
-        loss.lost().stream().flatMap(QueueChecks::states).map(record -> record.key().partitionId()).distinct().forEach(id -> {
-            queue.cluster.checks().excuses().use(Excuse.LOST_QUEUE_STATE);
-            TopicPartition partition = nameOf(id);
-            queue.note(() -> partition + " has lost a state");
-            of(partition).onLoss(kept.get(id));
-            // Only the states of its other partitions tell the coordinator that one was added.
-            known.remove(partition.topic());
-            partitions.values().stream()
-                    .filter(other -> other.log.partition.topic().equals(partition.topic()) && other.isUnset())
-                    .forEach(other -> other.onLoss(null));
-        });
+        loss.kept().stream()
+                .flatMap(QueueChecks::states)
+                .forEach(record ->
+                        kept.compute(record.key().partitionId(), (id, old) -> (ShareRecords.Progress) record.value()));
+        loss.lost().stream()
+                .flatMap(QueueChecks::states)
+                .map(record -> record.key().partitionId())
+                .distinct()
+                .forEach(id -> {
+                    queue.cluster.checks().excuses().use(Excuse.LOST_QUEUE_STATE);
+                    TopicPartition partition = nameOf(id);
+                    queue.note(() -> partition + " has lost a state");
+                    of(partition).onLoss(kept.get(id));
+                    // Only the states of its other partitions tell the coordinator that one was added.
+                    known.remove(partition.topic());
+                    partitions.values().stream()
+                            .filter(other -> other.log.partition.topic().equals(partition.topic()) && other.isUnset())
+                            .forEach(other -> other.onLoss(null));
+                });
     }
 
     private void onCommitted(BatchMark batch) {
@@ -90,7 +96,8 @@ final class QueueChecks {
             if (record.value() instanceof ShareRecords.Progress progress) {
                 known.add(partition.topic());
                 of(partition).onCommitted(progress);
-            } else if (!queue.isHealed || queue.partitions().stream().map(queue::idOf).anyMatch(id::equals)) {
+            } else if (!queue.isHealed
+                    || queue.partitions().stream().map(queue::idOf).anyMatch(id::equals)) {
                 // Only the last steps of a run delete a topic.
                 throw QueueRule.S4.violation("the state of " + partition + " is deleted");
             }
@@ -121,16 +128,22 @@ final class QueueChecks {
 
     /** The requests that a living broker has not responded to. */
     List<Exchange> unanswered() {
-        return open.stream().filter(each -> each.isOpen() && each.server.isAlive()).toList();
+        return open.stream()
+                .filter(each -> each.isOpen() && each.server.isAlive())
+                .toList();
     }
 
     /** An application gets a record. Its client must neither invent nor repeat a delivery. */
     OffsetHistory.Delivery onSeen(String member, TopicPartition partition, RecordMark record, int count) {
         OffsetHistory history = of(partition).deliveries.at(record.offset());
         OffsetHistory.Delivery sent = history.deliveries.stream()
-                .filter(each -> !each.isSeen && each.count == count && each.record.equals(record) && each.exchange.member().equals(member))
+                .filter(each -> !each.isSeen
+                        && each.count == count
+                        && each.record.equals(record)
+                        && each.exchange.member().equals(member))
                 .reduce((earlier, later) -> later)
-                .orElseThrow(() -> QueueRule.S2.violation(member + " gets delivery " + count + " of " + record + " in " + partition + " after " + history));
+                .orElseThrow(() -> QueueRule.S2.violation(member + " gets delivery " + count + " of " + record + " in "
+                        + partition + " after " + history));
         sent.isSeen = true;
         return sent;
     }
@@ -138,8 +151,10 @@ final class QueueChecks {
     /** A client tells its application that an acknowledgement is stored. */
     void onConfirmed(String member, TopicPartition partition, Acknowledgement said) {
         OffsetHistory history = of(partition).deliveries.at(said.first());
-        if (history.acksSince(0, said.type()).noneMatch(ack -> ack.isConfirmed && ack.exchange.member().equals(member))) {
-            throw QueueRule.S1.violation("only its client confirms " + said + " of " + member + " in " + partition + ": " + history);
+        if (history.acksSince(0, said.type())
+                .noneMatch(ack -> ack.isConfirmed && ack.exchange.member().equals(member))) {
+            throw QueueRule.S1.violation(
+                    "only its client confirms " + said + " of " + member + " in " + partition + ": " + history);
         }
     }
 }

@@ -63,7 +63,8 @@ final class QueueOperator {
         if (queue.cluster.leader(ADDED).isPresent()) {
             write(ADDED);
         } else {
-            queue.cluster.ask(token -> new ClusterEvent.PartitionsRequested(token, ADDED.topic(), 2, List.of(), ClusterEvent.Effect.APPLIED));
+            queue.cluster.ask(token -> new ClusterEvent.PartitionsRequested(
+                    token, ADDED.topic(), 2, List.of(), ClusterEvent.Effect.APPLIED));
             after(RETRY_MS / 2, this::grow);
         }
     }
@@ -71,7 +72,8 @@ final class QueueOperator {
     private void seek() {
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
         for (TopicPartition partition : List.of(SimCluster.PARTITION, random.pick(queue.partitions()))) {
-            offsets.put(partition, (long) random.nextInt(1 + (int) queue.cluster.checks().committedEnd(partition)));
+            offsets.put(partition, (long)
+                    random.nextInt(1 + (int) queue.cluster.checks().committedEnd(partition)));
         }
         offsets.forEach((partition, offset) -> checks.of(partition).sought.add(offset));
         calls.askCoordinator(token -> new ShareRequest.Seek(token, SimQueue.NAME, offsets), response -> {

@@ -29,7 +29,8 @@ public final class QueueWorkload {
     private static final Duration SETTLED_WITHIN = Duration.ofSeconds(40);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-    private static final QueuePlan.Worker LAST_WORKER = new QueuePlan.Worker(498, TxnClientPlan.Style.KAFKA, 10, List.of());
+    private static final QueuePlan.Worker LAST_WORKER =
+            new QueuePlan.Worker(498, TxnClientPlan.Style.KAFKA, 10, List.of());
 
     private final SimCluster cluster;
     private final SimPlan plan;
@@ -77,7 +78,9 @@ public final class QueueWorkload {
             settings.put("errors.deadletterqueue.copy.record.enable", "true");
         }
         process.broker().groupOverrides().adopt(Collections.singletonMap(SimQueue.NAME, settings));
-        process.broker().feature(DeadLetterFeature.class).writeWith(letters.writerOf(Objects.requireNonNull(host.threads())));
+        process.broker()
+                .feature(DeadLetterFeature.class)
+                .writeWith(letters.writerOf(Objects.requireNonNull(host.threads())));
     }
 
     /** Before any backup of ZooKeeper, like the run's own topic. */
@@ -85,7 +88,11 @@ public final class QueueWorkload {
         int replicas = Math.min(3, cluster.replicationFactor());
         cluster.createTopic(new TopicSpec(SimQueue.JOBS.topic(), 1, replicas, new TreeMap<>()));
         if (queue.settings.hasDeadLetters()) {
-            cluster.createTopic(new TopicSpec(SimQueue.DEAD_LETTERS.topic(), 1, replicas, new TreeMap<>(Collections.singletonMap(DeadLetterTopics.OPT_IN, "true"))));
+            cluster.createTopic(new TopicSpec(
+                    SimQueue.DEAD_LETTERS.topic(),
+                    1,
+                    replicas,
+                    new TreeMap<>(Collections.singletonMap(DeadLetterTopics.OPT_IN, "true"))));
         }
     }
 
@@ -94,10 +101,15 @@ public final class QueueWorkload {
         queue.count(QueueCoverage.RUNS);
         SimHost host = cluster.machine(1);
         Cancellable search = Objects.requireNonNull(host.threads())
-                .scheduleEvery(POLL_INTERVAL, () -> host.running().broker().groups().find(SimQueue.NAME, response -> {}));
-        cluster.await("the offsets topic has a leader", () -> cluster.leader(SimQueue.SHARD).isPresent(), SETTLED_WITHIN);
+                .scheduleEvery(
+                        POLL_INTERVAL, () -> host.running().broker().groups().find(SimQueue.NAME, response -> {}));
+        cluster.await(
+                "the offsets topic has a leader",
+                () -> cluster.leader(SimQueue.SHARD).isPresent(),
+                SETTLED_WITHIN);
         search.cancel();
-        if (plan.members().stream().noneMatch(member -> SimCluster.offsetsOf(member.group()).equals(SimQueue.SHARD))) {
+        if (plan.members().stream()
+                .noneMatch(member -> SimCluster.offsetsOf(member.group()).equals(SimQueue.SHARD))) {
             OffsetsLog.watch(cluster, SimQueue.SHARD);
         }
         cluster.world().afterEach(checks::afterEvent);
@@ -109,12 +121,17 @@ public final class QueueWorkload {
         operator.start(planned);
         for (QueuePlan.Worker each : planned.workers()) {
             Worker worker = add(each);
-            each.steps().forEach(step -> steps.add(cluster.world().scheduler().schedule(Duration.ofMillis(step.atMs()), () -> worker.take(step.action()))));
+            each.steps()
+                    .forEach(step -> steps.add(cluster.world()
+                            .scheduler()
+                            .schedule(Duration.ofMillis(step.atMs()), () -> worker.take(step.action()))));
         }
     }
 
     private Worker add(QueuePlan.Worker planned) {
-        Worker worker = planned.style() == TxnClientPlan.Style.KAFKA ? new KafkaWorker(queue, checks, planned) : new NativeWorker(queue, checks, planned);
+        Worker worker = planned.style() == TxnClientPlan.Style.KAFKA
+                ? new KafkaWorker(queue, checks, planned)
+                : new NativeWorker(queue, checks, planned);
         workers.add(worker);
         return worker;
     }
@@ -131,14 +148,25 @@ public final class QueueWorkload {
 
     /** To be called when the cluster is healed and no transaction is open; lets time pass. */
     public void finish() {
-        awaitNone("records stay unfinished", () -> queue.partitions().stream().map(checks::of).filter(each -> !each.isSettled()).toList());
+        awaitNone(
+                "records stay unfinished",
+                () -> queue.partitions().stream()
+                        .map(checks::of)
+                        .filter(each -> !each.isSettled())
+                        .toList());
         queue.partitions().forEach(partition -> checks.of(partition).checkAllDelivered());
         List<Worker> leaving = workers.stream().filter(Worker::isWorking).toList();
         leaving.forEach(worker -> worker.take(MemberPlan.Action.LEAVE));
-        awaitNone("workers cannot leave", () -> leaving.stream().filter(each -> each.life.threads().isAlive()).map(Worker::memberId).toList());
+        awaitNone(
+                "workers cannot leave",
+                () -> leaving.stream()
+                        .filter(each -> each.life.threads().isAlive())
+                        .map(Worker::memberId)
+                        .toList());
         workers.forEach(Worker::die);
         awaitNone("requests have no response", checks::unanswered);
-        cluster.leader(SimQueue.JOBS).ifPresent(id -> new WakeProbe(queue, checks, cluster.machine(id)).run(operator.calls));
+        cluster.leader(SimQueue.JOBS)
+                .ifPresent(id -> new WakeProbe(queue, checks, cluster.machine(id)).run(operator.calls));
         cluster.await("the queue's topics are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
     }
 

@@ -58,11 +58,14 @@ final class SimQueue {
 
     /** Those that ZooKeeper has of the queue's topics. */
     List<TopicPartition> partitions() {
-        return cluster.checks().partitions().stream().filter(each -> topics.contains(each.topic())).toList();
+        return cluster.checks().partitions().stream()
+                .filter(each -> topics.contains(each.topic()))
+                .toList();
     }
 
     PartitionId idOf(TopicPartition partition) {
-        return new PartitionId(Objects.requireNonNull(cluster.checks().recorded(partition)).topicId(), partition.partition());
+        return new PartitionId(
+                Objects.requireNonNull(cluster.checks().recorded(partition)).topicId(), partition.partition());
     }
 
     /** Later than all before, since several things happen at one time. */

@@ -33,8 +33,10 @@ final class SourceLog {
         batches.addAll(cluster.committed(partition, batches.size()));
         for (ReplicaMirror mirror : cluster.mirrors().of(partition)) {
             if (mirror.leads()) {
-                queue.cluster.partitionOf(mirror.brokerId(), partition)
-                        .ifPresent(leader -> highestStart = Math.max(highestStart, leader.tier().logStartOffset()));
+                queue.cluster
+                        .partitionOf(mirror.brokerId(), partition)
+                        .ifPresent(leader -> highestStart =
+                                Math.max(highestStart, leader.tier().logStartOffset()));
             }
         }
     }
@@ -56,15 +58,19 @@ final class SourceLog {
     void checkDelivered(RecordMark record) {
         boolean isDeliverable = at(record.offset()).stream()
                 .filter(batch -> batch.records().contains(record) && !isMarker(batch))
-                .anyMatch(batch -> batch.transaction() == null || !queue.settings.readsCommitted() || hasOutcome(batch, true));
+                .anyMatch(batch ->
+                        batch.transaction() == null || !queue.settings.readsCommitted() || hasOutcome(batch, true));
         if (!isDeliverable && !cluster.wasCommittedInVain(partition, record)) {
-            throw QueueRule.S6.violation("offset " + record.offset() + " of " + partition + " is delivered, but is a marker or not committed");
+            throw QueueRule.S6.violation("offset " + record.offset() + " of " + partition
+                    + " is delivered, but is a marker or not committed");
         }
     }
 
     /** Whether the queue may pass that offset of the batch without any member's word. */
     boolean maySkip(BatchMark batch, long offset) {
-        return isMarker(batch) || (queue.settings.readsCommitted() && hasOutcome(batch, false)) || mayBeRemoved(batch, offset);
+        return isMarker(batch)
+                || (queue.settings.readsCommitted() && hasOutcome(batch, false))
+                || mayBeRemoved(batch, offset);
     }
 
     boolean mayBeRemoved(BatchMark batch, long offset) {
@@ -74,7 +80,9 @@ final class SourceLog {
         String key = Objects.requireNonNull(batch.recordAt(offset)).key();
         return queue.compacted.contains(partition.topic())
                 && (hasOutcome(batch, false)
-                        || Stream.concat(batches.stream().flatMap(each -> each.records().stream()), cluster.notOwed(partition).stream())
+                        || Stream.concat(
+                                        batches.stream().flatMap(each -> each.records().stream()),
+                                        cluster.notOwed(partition).stream())
                                 .anyMatch(later -> later.offset() > offset && Objects.equals(later.key(), key)));
     }
 
@@ -89,7 +97,10 @@ final class SourceLog {
         for (BatchMark later : batches) {
             TxnMark mark = later.transaction();
             TxnMarker marker = mark == null ? null : mark.marker();
-            boolean ends = own != null && marker != null && marker.producer().id() == own.producer().id() && later.baseOffset() > batch.lastOffset();
+            boolean ends = own != null
+                    && marker != null
+                    && marker.producer().id() == own.producer().id()
+                    && later.baseOffset() > batch.lastOffset();
             if (ends && Objects.requireNonNull(marker).commit() == isCommit) {
                 return true;
             } else if (ends && !cluster.notOwed(partition).containsAll(later.records())) {

@@ -33,14 +33,17 @@ record WakeProbe(SimQueue queue, QueueChecks checks, SimHost leader) {
 
     private void handOver(long offset) {
         List<SharePort.Result> waiting = send(SECOND, SharePort.OPEN, List.of());
-        List<SharePort.Result> released = send(FIRST, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.RELEASE, 0)));
+        List<SharePort.Result> released =
+                send(FIRST, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.RELEASE, 0)));
         boolean isReleased = await(released).anyMatch(part -> part.acknowledgeError() == null);
         if (acquired(waiting).isPresent()) {
             queue.count(QueueCoverage.WAKES);
             checks.of(SimQueue.JOBS).deliveries.at(offset).deliveries.forEach(each -> each.isDecided = true);
-            var unused = await(send(SECOND, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.ACCEPT))));
+            var unused =
+                    await(send(SECOND, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.ACCEPT))));
         } else if (isReleased && !checks.unanswered().isEmpty()) {
-            throw QueueRule.S8.violation("a fetch goes on waiting after the release of offset " + offset + " of " + SimQueue.JOBS);
+            throw QueueRule.S8.violation(
+                    "a fetch goes on waiting after the release of offset " + offset + " of " + SimQueue.JOBS);
         }
     }
 
@@ -51,23 +54,32 @@ record WakeProbe(SimQueue queue, QueueChecks checks, SimHost leader) {
                 new SharePort.Member(SimQueue.NAME, member, this, true),
                 epoch,
                 said.isEmpty() ? new TreeMap<>() : new TreeMap<>(Collections.singletonMap(id, said)),
-                epoch == SharePort.OPEN ? new SharePort.Fetch(new TreeSet<>(List.of(id)), new TreeSet<>(), WAIT_MS, 1, 1, true) : null);
+                epoch == SharePort.OPEN
+                        ? new SharePort.Fetch(new TreeSet<>(List.of(id)), new TreeSet<>(), WAIT_MS, 1, 1, true)
+                        : null);
         List<SharePort.Result> results = new ArrayList<>();
         if (leader.process() != null) {
             CheckedPort port = new CheckedPort(queue, checks, leader);
-            var unused = port.server.schedule(Duration.ofMillis(epoch), () -> port.exchange(Caller.ANONYMOUS, request, result -> {
-                result.release().run();
-                results.add(result);
-            }));
+            var unused = port.server.schedule(
+                    Duration.ofMillis(epoch),
+                    () -> port.exchange(Caller.ANONYMOUS, request, result -> {
+                        result.release().run();
+                        results.add(result);
+                    }));
         }
         return results;
     }
 
     private Optional<Long> acquired(List<SharePort.Result> results) {
-        return await(results).flatMap(part -> part.acquired().stream()).map(Acquired::first).findFirst();
+        return await(results)
+                .flatMap(part -> part.acquired().stream())
+                .map(Acquired::first)
+                .findFirst();
     }
 
     private Stream<SharePort.Part> await(List<SharePort.Result> results) {
-        return queue.cluster.world().runUntil(() -> !results.isEmpty(), PATIENCE) ? results.get(0).partitions().stream() : Stream.empty();
+        return queue.cluster.world().runUntil(() -> !results.isEmpty(), PATIENCE)
+                ? results.get(0).partitions().stream()
+                : Stream.empty();
     }
 }

@@ -144,7 +144,9 @@ public final class SimRun {
         if (!plan.transactions().isEmpty()) {
             return settings.withUpkeep(TxnWorkload.UPKEEP);
         }
-        return plan.members().isEmpty() && plan.queue().isEmpty() && DeletionWorkload.in(plan).isEmpty()
+        return plan.members().isEmpty()
+                        && plan.queue().isEmpty()
+                        && DeletionWorkload.in(plan).isEmpty()
                 ? settings
                 : settings.withUpkeep(CLEANING);
     }

@@ -67,12 +67,15 @@ final class QueueFailoverTest implements QueueMember.Owner {
         ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging);
         ClientLife life = new ClientLife(site, 700, 1);
         QueueCalls calls = new QueueCalls(
-                site.network(), life.threads(), host -> host.running().broker().feature(ShareFeature.class).api());
+                site.network(),
+                life.threads(),
+                host -> host.running().broker().feature(ShareFeature.class).api());
         ClusterClient client = new ClusterClient(
                 new ClusterClient.Settings(site.bootstrap(), PATIENCE, RetryRules.DEFAULT),
                 life.runtime(),
                 new SimClientTransport(site, life.threads(), calls));
-        var settings = new QueueMember.Settings(QUEUE, List.of(SimCluster.PARTITION.topic()), "test", 1 << 20, PATIENCE, true);
+        var settings =
+                new QueueMember.Settings(QUEUE, List.of(SimCluster.PARTITION.topic()), "test", 1 << 20, PATIENCE, true);
         member = new QueueMember(settings, client, new GroupCalls(client), this);
         life.soon(() -> {
             member.start();
@@ -83,7 +86,8 @@ final class QueueFailoverTest implements QueueMember.Owner {
 
     private void place(TopicPartition partition, int broker) {
         cluster.transferLeader(partition, broker);
-        cluster.await(broker + " leads " + partition, () -> cluster.leader(partition).equals(Optional.of(broker)), PATIENCE);
+        cluster.await(
+                broker + " leads " + partition, () -> cluster.leader(partition).equals(Optional.of(broker)), PATIENCE);
     }
 
     @Override

@@ -84,7 +84,16 @@ final class AfterLossRunTest {
     private static Stream<SimPlan> plans(SafetyRules rules, boolean hasGroups) {
         int groups = hasGroups ? 1 : 0;
         Mix mix = new Mix(
-                new TreeSet<>(), Mix.ORDINARY.steps(), rules, TruncationMode.LEADER_EPOCH, groups, 1 - groups, 0, 0, 0, 0);
+                new TreeSet<>(),
+                Mix.ORDINARY.steps(),
+                rules,
+                TruncationMode.LEADER_EPOCH,
+                groups,
+                1 - groups,
+                0,
+                0,
+                0,
+                0);
         return LongStream.rangeClosed(1, SEEDS)
                 .mapToObj(seed -> FaultMix.draw(seed, mix).withLengthMs(LENGTH_MS))
                 .filter(plan -> plan.shape().flush() == FlushMode.ASYNC)

@@ -27,7 +27,16 @@ final class ConversionRunTest {
         "LEADERLESS_LOAD_REBALANCES, GroupsSettle, 9"
     })
     void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {
-        Mix planted = new Mix(new TreeSet<>(List.of(FaultFamily.NETWORK)), 2, SafetyRules.without(waived), TruncationMode.LEADER_EPOCH, 1, 0, 0, 0, 0);
+        Mix planted = new Mix(
+                new TreeSet<>(List.of(FaultFamily.NETWORK)),
+                2,
+                SafetyRules.without(waived),
+                TruncationMode.LEADER_EPOCH,
+                1,
+                0,
+                0,
+                0,
+                0);
 
         boolean isFound = LongStream.range(recorded, recorded + 100)
                 .mapToObj(seed -> new SimRun(FaultMix.draw(seed, planted), Trace.OFF).run())

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs of the ordinary mix that all have racks and transactions. */
 final class FollowerReadRunTest {
-    private static final Mix TRANSACTIONS = Mix.ORDINARY.withTransactionsOneIn(1).withQueuesOneIn(0);
+    private static final Mix TRANSACTIONS =
+            Mix.ORDINARY.withTransactionsOneIn(1).withQueuesOneIn(0);
 
     // Fails if: Reading.consumer names no rack; FaultMix draws no racks
     @Test

@@ -19,7 +19,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs of the ordinary mix that all have consumer groups. */
 final class GroupRunTest {
     private static final Mix GROUPS = new Mix(
-            Mix.ORDINARY.families(), Mix.ORDINARY.steps(), SafetyRules.ALL, TruncationMode.LEADER_EPOCH, 1, 0, 0, 0, 0, 0);
+            Mix.ORDINARY.families(),
+            Mix.ORDINARY.steps(),
+            SafetyRules.ALL,
+            TruncationMode.LEADER_EPOCH,
+            1,
+            0,
+            0,
+            0,
+            0,
+            0);
 
     // Fails if: ShardWriter.awaited() returns null; GroupMix.over() adds no members
     @Test

@@ -51,19 +51,32 @@ final class QueueRunTest {
 
         assertThat(result).isInstanceOf(RunResult.Clean.class).isEqualTo(new SimRun(plan, Trace.lastLines(1)).run());
         assertThat(result.counts().queues())
-                .containsKeys(QueueCoverage.NATIVE_DELIVERIES, QueueCoverage.KAFKA_DELIVERIES, QueueCoverage.DEAD_LETTERS, QueueCoverage.WAKES);
+                .containsKeys(
+                        QueueCoverage.NATIVE_DELIVERIES,
+                        QueueCoverage.KAFKA_DELIVERIES,
+                        QueueCoverage.DEAD_LETTERS,
+                        QueueCoverage.WAKES);
     }
 
     // Fails if: the named check is removed. The added partition is that of KAFKA-20742.
     @ParameterizedTest
-    @CsvSource({"ADDED_PARTITION_FROM_START, NothingSkipped", "LIMIT_CUTS_BATCH, DelaysAndLimits", "RELEASE_WAKES_FETCH, QueuesSettle"})
+    @CsvSource({
+        "ADDED_PARTITION_FROM_START, NothingSkipped",
+        "LIMIT_CUTS_BATCH, DelaysAndLimits",
+        "RELEASE_WAKES_FETCH, QueuesSettle"
+    })
     void shouldFindAPlantedFaultInACalmCluster(SafetyRule waived, String check) {
         WrittenPlans.assertFound(waived, check, CALM, result -> true);
     }
 
     // Fails if: the named check is removed
     @ParameterizedTest
-    @CsvSource({"SHARE_ACK_WHEN_SAVED, FinishedStays, LATE_SAVES", "DELIVERY_WHEN_SAVED, CountsRise, LATE_SAVES", "ACK_CHECKS_HOLDER, OneHolder, LOCKS_EXPIRE", "DEAD_UNTIL_COPIED, DeadLettersKept, QUEUE_CHANGES_LEADERS"})
+    @CsvSource({
+        "SHARE_ACK_WHEN_SAVED, FinishedStays, LATE_SAVES",
+        "DELIVERY_WHEN_SAVED, CountsRise, LATE_SAVES",
+        "ACK_CHECKS_HOLDER, OneHolder, LOCKS_EXPIRE",
+        "DEAD_UNTIL_COPIED, DeadLettersKept, QUEUE_CHANGES_LEADERS"
+    })
     void shouldFindAPlantedFaultInASequence(SafetyRule waived, String check, RareSequence sequence) {
         WrittenPlans.assertFound(waived, check, sequence::plan, (run, result) -> true);
     }
@@ -71,6 +84,10 @@ final class QueueRunTest {
     // Fails if: SourceLog.checkDelivered() accepts any committed batch
     @Test
     void shouldFindADeliveredMarker() {
-        WrittenPlans.assertFound(SafetyRule.SHARE_SKIPS_ABORTED, "DeliveredIsCommitted", CALM + "txn-producer 300 v2 timeout 300ms\n", result -> true);
+        WrittenPlans.assertFound(
+                SafetyRule.SHARE_SKIPS_ABORTED,
+                "DeliveredIsCommitted",
+                CALM + "txn-producer 300 v2 timeout 300ms\n",
+                result -> true);
     }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs of the ordinary mix that all have tiered topics. */
 final class TierRunTest {
-    private static final Mix TIERED = Mix.ORDINARY.withTieredOneIn(1).withMirroredOneIn(0).withQueuesOneIn(0);
+    private static final Mix TIERED =
+            Mix.ORDINARY.withTieredOneIn(1).withMirroredOneIn(0).withQueuesOneIn(0);
 
     // Fails if: TierMix draws no trims; TierSetup sets no local retention
     @Test

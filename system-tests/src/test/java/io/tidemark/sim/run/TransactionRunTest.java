@@ -24,8 +24,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs of the ordinary mix that all have transactions, and no tiers. The other planted faults of transactions have scenarios. */
 final class TransactionRunTest {
-    private static final Mix TRANSACTIONS =
-            Mix.ORDINARY.withTransactionsOneIn(1).withTieredOneIn(0).withMirroredOneIn(0).withQueuesOneIn(0);
+    private static final Mix TRANSACTIONS = Mix.ORDINARY
+            .withTransactionsOneIn(1)
+            .withTieredOneIn(0)
+            .withMirroredOneIn(0)
+            .withQueuesOneIn(0);
 
     // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
     @Test

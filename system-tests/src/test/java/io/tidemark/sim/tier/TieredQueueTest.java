@@ -1,6 +1,7 @@
 package io.tidemark.sim.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.Response;
@@ -51,9 +52,12 @@ final class TieredQueueTest {
         assertThat(worker.take(8)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L);
         rig.cluster.crash(1);
         rig.awaitLeader(2);
-        worker.acknowledge(new Acknowledgement(0, 5, Acknowledgement.Type.ACCEPT), new Acknowledgement(6, 7, Acknowledgement.Type.RELEASE));
+        worker.acknowledge(
+                new Acknowledgement(0, 5, Acknowledgement.Type.ACCEPT),
+                new Acknowledgement(6, 7, Acknowledgement.Type.RELEASE));
 
-        assertThat(worker.take(14)).containsExactlyElementsOf(LongStream.range(6, 20).boxed().toList());
+        assertThat(worker.take(14))
+                .containsExactlyElementsOf(LongStream.range(6, 20).boxed().toList());
         assertThat(worker.leader().requests().budgets().responseBytes().used()).isZero();
     }
 
@@ -87,16 +91,20 @@ final class TieredQueueTest {
     @Test
     void shouldSkipAbortedRecordsAndMarkers() {
         assertThat(firstAfterAnAbort(SafetyRules.ALL)).containsExactly(2L);
-        assertThat(firstAfterAnAbort(SafetyRules.without(SafetyRule.SHARE_SKIPS_ABORTED))).containsExactly(0L);
+        assertThat(firstAfterAnAbort(SafetyRules.without(SafetyRule.SHARE_SKIPS_ABORTED)))
+                .containsExactly(0L);
     }
 
     private static List<Long> firstAfterAnAbort(SafetyRules rules) {
         TierRig rig = new TierRig(rules);
         SimCluster cluster = rig.cluster;
         TxnWorkload transactions = new TxnWorkload(
-                cluster, new ClientSite(cluster.world(), cluster.network(), cluster.hosts(), cluster::acknowledging), rig.tiers.topics());
+                cluster,
+                new ClientSite(cluster.world(), cluster.network(), cluster.hosts(), cluster::acknowledging),
+                rig.tiers.topics());
         transactions.prepare();
-        ScriptedProducer producer = transactions.script(new TxnClientPlan.Writer(300, TxnClientPlan.Protocol.V2, 10_000, false));
+        ScriptedProducer producer =
+                transactions.script(new TxnClientPlan.Writer(300, TxnClientPlan.Protocol.V2, 10_000, false));
         for (boolean commits : List.of(false, true)) {
             rig.await("the producer is ready", () -> producer.state().equals("done"));
             producer.send(TxnTopic.KEPT);
@@ -117,12 +125,17 @@ final class TieredQueueTest {
         Worker(TierRig rig, TopicPartition partition, String setting, String value) {
             this.rig = rig;
             this.partition = partition;
-            this.id = new PartitionId(rig.cluster.currentLeader(partition).orElseThrow().topicId(), partition.partition());
+            this.id = new PartitionId(
+                    rig.cluster.currentLeader(partition).orElseThrow().topicId(), partition.partition());
             for (int broker : rig.cluster.brokerIds()) {
-                process(broker).broker().groupOverrides().adopt(Collections.singletonMap(GROUP, Collections.singletonMap(setting, value)));
+                process(broker)
+                        .broker()
+                        .groupOverrides()
+                        .adopt(Collections.singletonMap(GROUP, Collections.singletonMap(setting, value)));
             }
             SortedSet<String> topics = new TreeSet<>(List.of(partition.topic()));
-            ask(token -> new ShareRequest.ShareHeartbeat(token, GROUP, "ann", 0, new GroupRecord.Client("", ""), null, topics, true));
+            ask(token -> new ShareRequest.ShareHeartbeat(
+                    token, GROUP, "ann", 0, new GroupRecord.Client("", ""), null, topics, true));
         }
 
         SimProcess leader() {
@@ -130,7 +143,9 @@ final class TieredQueueTest {
         }
 
         ShareState stored() {
-            return ((ShareResponse.States) ask(token -> new ShareRequest.ReadStates(token, GROUP))).states().get(partition);
+            return ((ShareResponse.States) ask(token -> new ShareRequest.ReadStates(token, GROUP)))
+                    .states()
+                    .get(partition);
         }
 
         List<Long> take(int count) {
@@ -138,26 +153,40 @@ final class TieredQueueTest {
             for (int i = 0; i < ATTEMPTS && offsets.size() < count; i++) {
                 SharePort.Result result = exchange(
                         new TreeMap<>(),
-                        new SharePort.Fetch(new TreeSet<>(List.of(id)), new TreeSet<>(), 1_000, 1 << 20, count - offsets.size(), true));
-                result.partitions().forEach(part -> RecordBatches.of(part.batches()).forEach(batch -> {
-                    assertThat(batch.isCrcValid()).isTrue();
-                    offsets.add(batch.baseOffset());
-                }));
+                        new SharePort.Fetch(
+                                new TreeSet<>(List.of(id)),
+                                new TreeSet<>(),
+                                1_000,
+                                1 << 20,
+                                count - offsets.size(),
+                                true));
+                result.partitions()
+                        .forEach(part -> RecordBatches.of(part.batches()).forEach(batch -> {
+                            assertThat(batch.isCrcValid()).isTrue();
+                            offsets.add(batch.baseOffset());
+                        }));
                 result.release().run();
             }
             return offsets;
         }
 
         void acknowledge(Acknowledgement... acknowledgements) {
-            SharePort.Result result = exchange(new TreeMap<>(Collections.singletonMap(id, List.of(acknowledgements))), null);
+            SharePort.Result result =
+                    exchange(new TreeMap<>(Collections.singletonMap(id, List.of(acknowledgements))), null);
             assertThat(result.partitions().get(0).acknowledgeError()).isNull();
         }
 
-        private SharePort.Result exchange(SortedMap<PartitionId, List<Acknowledgement>> acknowledgements, SharePort.@Nullable Fetch fetch) {
+        private SharePort.Result exchange(
+                SortedMap<PartitionId, List<Acknowledgement>> acknowledgements, SharePort.@Nullable Fetch fetch) {
             SimProcess leader = leader();
-            SharePort.Request request =
-                    new SharePort.Request(new SharePort.Member(GROUP, "ann", this, true), SharePort.OPEN, acknowledgements, fetch);
-            return call(leader, done -> leader.broker().feature(ShareFeature.class).api().exchange(Caller.ANONYMOUS, request, done));
+            SharePort.Request request = new SharePort.Request(
+                    new SharePort.Member(GROUP, "ann", this, true), SharePort.OPEN, acknowledgements, fetch);
+            return call(
+                    leader,
+                    done -> leader.broker()
+                            .feature(ShareFeature.class)
+                            .api()
+                            .exchange(Caller.ANONYMOUS, request, done));
         }
 
         private Response ask(LongFunction<ShareRequest> request) {
@@ -167,7 +196,8 @@ final class TieredQueueTest {
                 if (response instanceof Response.Located located) {
                     SimProcess coordinator = process(located.brokerId());
                     GroupApi groups = coordinator.api().groups();
-                    response = call(coordinator, done -> groups.call(Caller.ANONYMOUS, request.apply(groups.newToken()), done));
+                    response = call(
+                            coordinator, done -> groups.call(Caller.ANONYMOUS, request.apply(groups.newToken()), done));
                 }
                 if (!(response instanceof Response.Failed)) {
                     return response;
@@ -178,7 +208,8 @@ final class TieredQueueTest {
         }
 
         private <T> T call(SimProcess process, Consumer<Consumer<T>> request) {
-            return rig.<T>call(done -> process.requests().describer().execute(() -> request.accept(done))).orElseThrow();
+            return rig.<T>call(done -> process.requests().describer().execute(() -> request.accept(done)))
+                    .orElseThrow();
         }
 
         private SimProcess process(int brokerId) {

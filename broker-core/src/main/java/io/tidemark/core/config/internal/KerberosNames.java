@@ -64,7 +64,10 @@ public final class KerberosNames {
             default -> UnaryOperator.identity();
         };
         return (parts, defaultRealm) -> parts.size() == count + 1
-                ? Optional.of(fill(format, parts)).filter(filter.asMatchPredicate()).map(substitution).map(letterCase)
+                ? Optional.of(fill(format, parts))
+                        .filter(filter.asMatchPredicate())
+                        .map(substitution)
+                        .map(letterCase)
                 : Optional.empty();
     }
 

@@ -96,7 +96,8 @@ record GroupView(
                 .max()
                 .orElse(0);
         Columns<LagReport.Row> columns = description.isQueue() ? QUEUE_COLUMNS : COLUMNS;
-        QueueCounts total = group.partitions().stream().map(GroupView::counts).reduce(QueueCounts.ZERO, QueueCounts::plus);
+        QueueCounts total =
+                group.partitions().stream().map(GroupView::counts).reduce(QueueCounts.ZERO, QueueCounts::plus);
         return new GroupView(
                 Group.title(group.id()),
                 Group.status(description.summary()),

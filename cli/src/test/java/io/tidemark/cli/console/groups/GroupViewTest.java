@@ -45,7 +45,8 @@ final class GroupViewTest {
     @Test
     void shouldShowTheCountsOfAQueueInPlaceOfOwners() {
         GroupDescription queue = new GroupDescription(
-                new GroupDescription.Summary("q", GroupDescription.Protocol.SHARE, "share", GroupDescription.State.STABLE),
+                new GroupDescription.Summary(
+                        "q", GroupDescription.Protocol.SHARE, "share", GroupDescription.State.STABLE),
                 1,
                 "",
                 List.of(member("a", 0, 1, 2)));
@@ -67,7 +68,8 @@ final class GroupViewTest {
 
     @Test
     void shouldMarkAMemberThatHasNotChangedItsProtocol() {
-        var guest = new GroupDescription.Member("old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
+        var guest = new GroupDescription.Member(
+                "old", "", "", "", 1, List.of(), "", new TreeSet<>(), new TreeSet<>(), true);
 
         assertThat(text(page(group("g", List.of(guest, member("a", 0)), List.of()), "")))
                 .contains("old classic protocol")

@@ -27,7 +27,8 @@ public final class QueueWire {
     public record Member(String queue, String id) {}
 
     /** @param partitions null means unchanged */
-    public record Assignment(int epoch, Duration interval, @Nullable SortedSet<Partition> partitions) {}
+    public record Assignment(
+            int epoch, Duration interval, @Nullable SortedSet<Partition> partitions) {}
 
     /** What a member can say of a record. */
     public enum AckType {
@@ -47,10 +48,15 @@ public final class QueueWire {
     public record Ack(Partition partition, long first, long last, AckType type, int delayMs, int batchEpoch) {}
 
     /** The part of a call that asks for records. */
-    public record Fetch(List<Partition> added, List<Partition> forgotten, int maxRecords, int maxBytes, int maxWaitMs) {}
+    public record Fetch(
+            List<Partition> added, List<Partition> forgotten, int maxRecords, int maxBytes, int maxWaitMs) {}
 
     /** @param opener set in the first call of a stream only */
-    public record Call(@Nullable Member opener, List<Ack> acks, @Nullable Fetch fetch, boolean closes) {}
+    public record Call(
+            @Nullable Member opener,
+            List<Ack> acks,
+            @Nullable Fetch fetch,
+            boolean closes) {}
 
     /** A response without an error of its own. */
     public record Result(int lockMs, int throttleMs, List<Part> parts) {}

@@ -44,11 +44,15 @@ public final class QueueWireMapper {
     }
 
     public static QueueRequest endWait(long correlation) {
-        return QueueRequest.newBuilder().setCorrelationId(correlation).setEndWait(true).build();
+        return QueueRequest.newBuilder()
+                .setCorrelationId(correlation)
+                .setEndWait(true)
+                .build();
     }
 
     public static QueueRequest request(long correlation, QueueWire.Call call) {
-        QueueRequest.Builder request = QueueRequest.newBuilder().setCorrelationId(correlation).setClose(call.closes());
+        QueueRequest.Builder request =
+                QueueRequest.newBuilder().setCorrelationId(correlation).setClose(call.closes());
         QueueWire.Member opener = call.opener();
         if (opener != null) {
             request.setGroup(opener.queue()).setMemberId(opener.id());
@@ -59,7 +63,8 @@ public final class QueueWireMapper {
                     .setPartition(ack.partition().number())
                     .setFirstOffset(ack.first())
                     .setLastOffset(ack.last())
-                    .setType(QueueAcknowledgement.Type.valueOf("TYPE_" + ack.type().name()));
+                    .setType(QueueAcknowledgement.Type.valueOf(
+                            "TYPE_" + ack.type().name()));
             if (ack.batchEpoch() >= 0) {
                 wire.setBatchEpoch(ack.batchEpoch());
             }
@@ -86,7 +91,9 @@ public final class QueueWireMapper {
                 : Reply.of(new QueueWire.Result(
                         response.getLockMs(),
                         response.getThrottleMs(),
-                        response.getResultsList().stream().map(QueueWireMapper::part).toList()));
+                        response.getResultsList().stream()
+                                .map(QueueWireMapper::part)
+                                .toList()));
     }
 
     private static QueueWire.Part part(QueuePartitionResult wire) {
@@ -97,7 +104,8 @@ public final class QueueWireMapper {
                 error(wire.getAcknowledgeErrorValue()),
                 wire.getBatches().asReadOnlyByteBuffer(),
                 wire.getAcquiredList().stream()
-                        .map(each -> new QueueWire.Range(each.getFirstOffset(), each.getLastOffset(), each.getDeliveryCount()))
+                        .map(each -> new QueueWire.Range(
+                                each.getFirstOffset(), each.getLastOffset(), each.getDeliveryCount()))
                         .toList());
     }
 
@@ -109,7 +117,8 @@ public final class QueueWireMapper {
         GroupAssignment.Builder wire = GroupAssignment.newBuilder();
         Map<String, GroupPartitions.Builder> topics = new TreeMap<>();
         for (Partition partition : partitions) {
-            topics.computeIfAbsent(partition.topicId(), id -> wire.addTopicsBuilder().setTopicId(id))
+            topics.computeIfAbsent(
+                            partition.topicId(), id -> wire.addTopicsBuilder().setTopicId(id))
                     .addPartitions(partition.number());
         }
         return wire.build();

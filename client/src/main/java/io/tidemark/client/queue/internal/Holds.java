@@ -127,7 +127,11 @@ final class Holds {
     private static void append(List<Ack> acks, Hold hold) {
         Ack last = acks.isEmpty() ? null : acks.get(acks.size() - 1);
         long first = hold.offset;
-        if (last != null && last.last() + 1 == first && last.type() == hold.type && last.delayMs() == hold.delayMs && last.batchEpoch() == hold.batchEpoch) {
+        if (last != null
+                && last.last() + 1 == first
+                && last.type() == hold.type
+                && last.delayMs() == hold.delayMs
+                && last.batchEpoch() == hold.batchEpoch) {
             first = acks.remove(acks.size() - 1).first();
         }
         acks.add(new Ack(hold.partition, first, hold.offset, hold.type, hold.delayMs, hold.batchEpoch));
@@ -160,7 +164,9 @@ final class Holds {
     }
 
     private List<Hold> all() {
-        return held.values().stream().flatMap(records -> records.values().stream()).toList();
+        return held.values().stream()
+                .flatMap(records -> records.values().stream())
+                .toList();
     }
 
     private void end(Hold hold, ErrorCode error) {

@@ -189,7 +189,9 @@ final class LeaderSession {
             hasChanges = false;
             SortedSet<Partition> wanted = new TreeSet<>(assigned);
             wanted.removeAll(paused);
-            adds = wanted.stream().filter(each -> !added.contains(each) || doubtful.contains(each)).toList();
+            adds = wanted.stream()
+                    .filter(each -> !added.contains(each) || doubtful.contains(each))
+                    .toList();
             forgets = added.stream().filter(each -> !wanted.contains(each)).toList();
             added.clear();
             added.addAll(wanted);
@@ -214,7 +216,8 @@ final class LeaderSession {
     /** A frozen leader reports no error, and its successor keeps this member's records only for seconds. */
     private void onOverdue(Flight sent, BrokerConnection broker) {
         cluster.refreshWithout(broker);
-        boolean hasMoved = sent.attempts.stream().anyMatch(each -> shared.listener().leaderOf(each.partition()) != brokerId);
+        boolean hasMoved =
+                sent.attempts.stream().anyMatch(each -> shared.listener().leaderOf(each.partition()) != brokerId);
         boolean isUseless = sent.attempts.isEmpty() && assigned.isEmpty();
         if (hasMoved || isUseless || Math.min(nowNs() - sent.sentNs, broker.idleNs()) >= TIMEOUT.toNanos()) {
             onFailure(sent, new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false));
@@ -271,7 +274,8 @@ final class LeaderSession {
             fetchedNs = nowNs();
         }
         // A broker that cannot wait, as when it is short of memory, must not be asked in a tight loop.
-        boolean isEarly = sent.waits && isEmpty && nowNs() - sent.sentNs < QUICK.first().toNanos();
+        boolean isEarly =
+                sent.waits && isEmpty && nowNs() - sent.sentNs < QUICK.first().toNanos();
         long restMs = Math.max(result.throttleMs(), isEarly ? QUICK.first().toMillis() : 0);
         if (restMs > 0 && !isThrottled) {
             isThrottled = true;

@@ -80,7 +80,10 @@ final class QueueHeartbeats {
     private void onResponse(QueueWire.Assignment assignment) {
         lastProblem = "";
         epoch = assignment.epoch();
-        next = loop.schedule(Duration.ofMillis(Math.max(MIN_INTERVAL_MS, assignment.interval().toMillis())), this::send);
+        next = loop.schedule(
+                Duration.ofMillis(
+                        Math.max(MIN_INTERVAL_MS, assignment.interval().toMillis())),
+                this::send);
         SortedSet<Partition> partitions = assignment.partitions();
         if (partitions != null) {
             onAssigned.accept(partitions);

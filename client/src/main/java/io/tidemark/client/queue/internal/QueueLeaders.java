@@ -60,7 +60,8 @@ final class QueueLeaders {
         leading = new TreeSet<>(leaders.values());
         leading.forEach(id -> sessions.computeIfAbsent(id, unused -> new LeaderSession(id, shared)));
         SortedMap<Integer, SortedSet<Partition>> byLeader = new TreeMap<>();
-        assignment.forEach(each -> byLeader.computeIfAbsent(leaderOf(each), id -> new TreeSet<>()).add(each));
+        assignment.forEach(each ->
+                byLeader.computeIfAbsent(leaderOf(each), id -> new TreeSet<>()).add(each));
         sessions.forEach((id, session) -> session.assign(byLeader.getOrDefault(id, new TreeSet<>())));
         if (byLeader.containsKey(-1)) {
             lookForLeaders();
@@ -91,7 +92,9 @@ final class QueueLeaders {
         dropFormerLeaders();
         SortedMap<Integer, List<Partition>> dueByLeader = new TreeMap<>();
         for (Partition partition : shared.holds().duePartitions()) {
-            dueByLeader.computeIfAbsent(leaderOf(partition), id -> new ArrayList<>()).add(partition);
+            dueByLeader
+                    .computeIfAbsent(leaderOf(partition), id -> new ArrayList<>())
+                    .add(partition);
         }
         if (asked != null && !asked.isBusy()) {
             endTurn();
@@ -125,7 +128,8 @@ final class QueueLeaders {
     }
 
     private void beginTurn() {
-        List<Map.Entry<Integer, LeaderSession>> ring = new ArrayList<>(sessions.tailMap(lastAsked, false).entrySet());
+        List<Map.Entry<Integer, LeaderSession>> ring =
+                new ArrayList<>(sessions.tailMap(lastAsked, false).entrySet());
         ring.addAll(sessions.headMap(lastAsked, true).entrySet());
         for (Map.Entry<Integer, LeaderSession> each : ring) {
             if (each.getValue().canFetch() && !each.getValue().isEmptySince(lastRecordsNs - SKIP.toNanos())) {

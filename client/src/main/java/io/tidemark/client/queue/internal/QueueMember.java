@@ -88,7 +88,8 @@ public final class QueueMember {
         UUID id = new UUID(cluster.randomness().nextLong(), cluster.randomness().nextLong());
         this.member = new QueueWire.Member(settings.queue(), id.toString());
         this.heartbeats = new QueueHeartbeats(member, settings, calls, cluster.loop(), this::onAssigned, this::report);
-        this.leaders = new QueueLeaders(new LeaderSession.Shared(member, settings.maxBytes(), cluster, holds, new Sessions()));
+        this.leaders =
+                new QueueLeaders(new LeaderSession.Shared(member, settings.maxBytes(), cluster, holds, new Sessions()));
     }
 
     public String memberId() {
@@ -315,7 +316,8 @@ public final class QueueMember {
                     if (record == null || topic == null) {
                         holds.giveBack(hold, decoded.whyMissing(offset), nowNs());
                     } else {
-                        records.add(new HeldRecord(new TopicPartition(topic, id.number()), record, range.deliveries(), hold));
+                        records.add(new HeldRecord(
+                                new TopicPartition(topic, id.number()), record, range.deliveries(), hold));
                     }
                 }
             }

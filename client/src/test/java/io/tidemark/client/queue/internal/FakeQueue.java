@@ -89,12 +89,16 @@ final class FakeQueue implements ClientTransport {
     }
 
     void offer(int partition, ByteBuffer batch, QueueWire.Range range) {
-        available.add(new QueueWire.Part(new Partition("id", partition), ErrorCode.NONE, "", ErrorCode.NONE, batch, List.of(range)));
+        available.add(new QueueWire.Part(
+                new Partition("id", partition), ErrorCode.NONE, "", ErrorCode.NONE, batch, List.of(range)));
         lanes.stream().filter(lane -> lane.broker == leaders[partition]).forEach(Lane::endWait);
     }
 
     List<Integer> waiting() {
-        return lanes.stream().filter(lane -> lane.waiting != null).map(lane -> lane.broker).toList();
+        return lanes.stream()
+                .filter(lane -> lane.waiting != null)
+                .map(lane -> lane.broker)
+                .toList();
     }
 
     @Override
@@ -113,7 +117,9 @@ final class FakeQueue implements ClientTransport {
     }
 
     private static List<String> keys(Partition partition, long first, long last) {
-        return LongStream.rangeClosed(first, last).mapToObj(offset -> partition.number() + ":" + offset).toList();
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(offset -> partition.number() + ":" + offset)
+                .toList();
     }
 
     final class Lane implements QueueLane {
@@ -148,22 +154,28 @@ final class FakeQueue implements ClientTransport {
 
         private Optional<QueueWire.Part> next() {
             return available.stream()
-                    .filter(part -> partitions.contains(part.partition()) && leaders[part.partition().number()] == broker)
+                    .filter(part -> partitions.contains(part.partition())
+                            && leaders[part.partition().number()] == broker)
                     .findFirst();
         }
 
         private Reply<QueueWire.Result> serve(QueueWire.Call call) {
             Map<Partition, QueueWire.Part> parts = new TreeMap<>();
             call.acks().forEach(ack -> batchEpochs.add(ack.batchEpoch()));
-            call.acks().stream().collect(Collectors.groupingBy(Ack::partition)).forEach((id, acks) ->
-                    parts.put(id, new QueueWire.Part(id, ErrorCode.NONE, "", apply(id, acks), ByteBuffer.allocate(0), List.of())));
+            call.acks().stream()
+                    .collect(Collectors.groupingBy(Ack::partition))
+                    .forEach((id, acks) -> parts.put(
+                            id,
+                            new QueueWire.Part(
+                                    id, ErrorCode.NONE, "", apply(id, acks), ByteBuffer.allocate(0), List.of())));
             if (call.fetch() != null && call.fetch().maxRecords() > 0) {
                 next().ifPresent(part -> {
                     available.remove(part);
                     Partition id = part.partition();
                     part.acquired().forEach(range -> held.addAll(keys(id, range.first(), range.last())));
                     ErrorCode ackError = parts.getOrDefault(id, part).ackError();
-                    parts.put(id, new QueueWire.Part(id, ErrorCode.NONE, "", ackError, part.batches(), part.acquired()));
+                    parts.put(
+                            id, new QueueWire.Part(id, ErrorCode.NONE, "", ackError, part.batches(), part.acquired()));
                 });
             }
             if (losesNextResponse) {
@@ -179,7 +191,8 @@ final class FakeQueue implements ClientTransport {
             }
             for (Ack ack : acks) {
                 if ((ack.type() == AckType.RENEW && !allowsRenewal)
-                        || !keys(id, ack.first(), ack.last()).stream().allMatch(key -> held.contains(key) || finished.contains(key))) {
+                        || !keys(id, ack.first(), ack.last()).stream()
+                                .allMatch(key -> held.contains(key) || finished.contains(key))) {
                     return ErrorCode.INVALID_RECORD_STATE;
                 }
             }
@@ -233,11 +246,14 @@ final class FakeQueue implements ClientTransport {
             List<Integer> all = List.of(1, 2, 3);
             for (int id : all) {
                 brokers.put(id, new Metadata.Broker(id, address(id), null, ""));
-                partitions.put(id - 1, new Metadata.Partition(id - 1, leaders[id - 1], 1, 1, all, all, all, 2, List.of(), List.of()));
+                partitions.put(
+                        id - 1,
+                        new Metadata.Partition(id - 1, leaders[id - 1], 1, 1, all, all, all, 2, List.of(), List.of()));
             }
             var topic = new Metadata.Topic(TOPIC, ErrorCode.NONE, "id", new TreeMap<>(), partitions);
             if (responds(broker, callback)) {
-                callback.accept(Reply.of(new Metadata("c", 3, 1, broker, brokers, new TreeMap<>(Map.of(TOPIC, topic)))));
+                callback.accept(
+                        Reply.of(new Metadata("c", 3, 1, broker, brokers, new TreeMap<>(Map.of(TOPIC, topic)))));
             }
         }
 
@@ -254,7 +270,10 @@ final class FakeQueue implements ClientTransport {
                         .setError(io.tidemark.wire.v1.ErrorCode.valueOf("ERROR_CODE_" + heartbeatError))
                         .setMemberEpoch(7)
                         .setHeartbeatIntervalMs(5_000);
-                response.getAssignmentBuilder().addTopicsBuilder().setTopicId("id").addAllPartitions(List.of(0, 1, 2));
+                response.getAssignmentBuilder()
+                        .addTopicsBuilder()
+                        .setTopicId("id")
+                        .addAllPartitions(List.of(0, 1, 2));
                 heartbeatError = ErrorCode.NONE;
                 callback.accept(request.reply((A) response.build(), "1"));
             } else {
@@ -278,7 +297,8 @@ final class FakeQueue implements ClientTransport {
         }
 
         @Override
-        public Cancellable listOffsets(List<Wire.OffsetQuery> queries, Consumer<Reply<List<Wire.OffsetResult>>> callback) {
+        public Cancellable listOffsets(
+                List<Wire.OffsetQuery> queries, Consumer<Reply<List<Wire.OffsetResult>>> callback) {
             throw new AssertionError();
         }
 

@@ -83,7 +83,8 @@ final class QueueMemberTest implements QueueMember.Owner {
 
     private void ack(int index, AckType type) {
         HeldRecord record = polled.get(index);
-        member.acknowledge(record.hold(), type, QueueWire.QUEUE_DELAY, error -> outcomes.add(name(record) + " " + error));
+        member.acknowledge(
+                record.hold(), type, QueueWire.QUEUE_DELAY, error -> outcomes.add(name(record) + " " + error));
     }
 
     @Test

@@ -52,7 +52,10 @@ public final class AlterShareGroupOffsetsMessages {
     }
 
     /** The outcome for one partition. */
-    public record PartitionResult(int partitionIndex, KafkaError errorCode, @Nullable String errorMessage) {
+    public record PartitionResult(
+            int partitionIndex,
+            KafkaError errorCode,
+            @Nullable String errorMessage) {
         private void write(WireWriter out) {
             out.int32(partitionIndex).error(errorCode).nullableString(errorMessage);
         }

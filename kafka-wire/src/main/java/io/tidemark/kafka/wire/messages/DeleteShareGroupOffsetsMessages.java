@@ -38,7 +38,11 @@ public final class DeleteShareGroupOffsetsMessages {
     }
 
     /** The outcome for one topic. */
-    public record TopicResult(String topicName, UUID topicId, KafkaError errorCode, @Nullable String errorMessage) {
+    public record TopicResult(
+            String topicName,
+            UUID topicId,
+            KafkaError errorCode,
+            @Nullable String errorMessage) {
         private void write(WireWriter out) {
             out.string(topicName).uuid(topicId).error(errorCode).nullableString(errorMessage);
         }

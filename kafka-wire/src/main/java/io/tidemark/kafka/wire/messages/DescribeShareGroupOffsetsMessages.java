@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeShareGroupOffsets: the first unfinished offsets of queues, and their lag. */
 public final class DescribeShareGroupOffsetsMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(90, "DescribeShareGroupOffsets", 0, 1, 0, Request::read, Response::write).withClient(Request::write, Response::read);
+    public static final Api<Request, Response> API = new Codec<>(
+                    90, "DescribeShareGroupOffsets", 0, 1, 0, Request::read, Response::write)
+            .withClient(Request::write, Response::read);
 
     private DescribeShareGroupOffsetsMessages() {}
 
@@ -62,13 +63,20 @@ public final class DescribeShareGroupOffsetsMessages {
     }
 
     /** The results for one group. */
-    public record GroupResult(String groupId, List<TopicResult> topics, KafkaError errorCode, @Nullable String errorMessage) {
+    public record GroupResult(
+            String groupId,
+            List<TopicResult> topics,
+            KafkaError errorCode,
+            @Nullable String errorMessage) {
         private static GroupResult read(WireReader in) {
             return new GroupResult(in.string(), in.structs(TopicResult::read), in.error(), in.nullableString());
         }
 
         private void write(WireWriter out) {
-            out.string(groupId).structs(topics, TopicResult::write).error(errorCode).nullableString(errorMessage);
+            out.string(groupId)
+                    .structs(topics, TopicResult::write)
+                    .error(errorCode)
+                    .nullableString(errorMessage);
         }
     }
 
@@ -84,9 +92,16 @@ public final class DescribeShareGroupOffsetsMessages {
     }
 
     /** An offset or a lag that is unknown is -1. */
-    public record PartitionResult(int partitionIndex, long startOffset, int leaderEpoch, long lag, KafkaError errorCode, @Nullable String errorMessage) {
+    public record PartitionResult(
+            int partitionIndex,
+            long startOffset,
+            int leaderEpoch,
+            long lag,
+            KafkaError errorCode,
+            @Nullable String errorMessage) {
         private static PartitionResult read(WireReader in) {
-            return new PartitionResult(in.int32(), in.int64(), in.int32(), in.since(1) ? in.int64() : -1, in.error(), in.nullableString());
+            return new PartitionResult(
+                    in.int32(), in.int64(), in.int32(), in.since(1) ? in.int64() : -1, in.error(), in.nullableString());
         }
 
         private void write(WireWriter out) {

@@ -17,9 +17,19 @@ public final class ShareAcknowledgeMessages {
     private ShareAcknowledgeMessages() {}
 
     /** It shares the epoch with ShareFetch; -1 closes the share session. */
-    public record Request(@Nullable String groupId, @Nullable String memberId, int shareSessionEpoch, boolean isRenewAck, List<Topic> topics) {
+    public record Request(
+            @Nullable String groupId,
+            @Nullable String memberId,
+            int shareSessionEpoch,
+            boolean isRenewAck,
+            List<Topic> topics) {
         private static Request read(WireReader in) {
-            return new Request(in.nullableString(), in.nullableString(), in.int32(), in.since(2) && in.bool(), in.structs(Topic::read));
+            return new Request(
+                    in.nullableString(),
+                    in.nullableString(),
+                    in.int32(),
+                    in.since(2) && in.bool(),
+                    in.structs(Topic::read));
         }
     }
 
@@ -45,7 +55,12 @@ public final class ShareAcknowledgeMessages {
     }
 
     /** The endpoints are those of the leaders that the partitions name. */
-    public record Response(KafkaError errorCode, @Nullable String errorMessage, int acquisitionLockTimeoutMs, List<TopicResult> responses, List<NodeEndpoint> nodeEndpoints) {
+    public record Response(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            int acquisitionLockTimeoutMs,
+            List<TopicResult> responses,
+            List<NodeEndpoint> nodeEndpoints) {
         private void write(WireWriter out) {
             out.throttleTime().error(errorCode).nullableString(errorMessage);
             if (out.since(2)) {
@@ -63,9 +78,16 @@ public final class ShareAcknowledgeMessages {
     }
 
     /** The outcome of all of a partition's acknowledgements. */
-    public record PartitionResult(int partitionIndex, KafkaError errorCode, @Nullable String errorMessage, LeaderIdAndEpoch currentLeader) {
+    public record PartitionResult(
+            int partitionIndex,
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            LeaderIdAndEpoch currentLeader) {
         private void write(WireWriter out) {
-            out.int32(partitionIndex).error(errorCode).nullableString(errorMessage).struct(currentLeader, LeaderIdAndEpoch::write);
+            out.int32(partitionIndex)
+                    .error(errorCode)
+                    .nullableString(errorMessage)
+                    .struct(currentLeader, LeaderIdAndEpoch::write);
         }
     }
 }

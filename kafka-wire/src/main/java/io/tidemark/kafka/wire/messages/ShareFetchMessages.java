@@ -19,9 +19,33 @@ public final class ShareFetchMessages {
     private ShareFetchMessages() {}
 
     /** The epoch is 0 to open a share session and -1 to close it. In acquire mode 1 {@code maxRecords} is exact. */
-    public record Request(@Nullable String groupId, @Nullable String memberId, int shareSessionEpoch, int maxWaitMs, int minBytes, int maxBytes, int maxRecords, int batchSize, int shareAcquireMode, boolean isRenewAck, List<Topic> topics, List<ForgottenTopic> forgottenTopicsData) {
+    public record Request(
+            @Nullable String groupId,
+            @Nullable String memberId,
+            int shareSessionEpoch,
+            int maxWaitMs,
+            int minBytes,
+            int maxBytes,
+            int maxRecords,
+            int batchSize,
+            int shareAcquireMode,
+            boolean isRenewAck,
+            List<Topic> topics,
+            List<ForgottenTopic> forgottenTopicsData) {
         private static Request read(WireReader in) {
-            return new Request(in.nullableString(), in.nullableString(), in.int32(), in.int32(), in.int32(), in.int32(), in.int32(), in.int32(), in.since(2) ? in.int8() : 0, in.since(2) && in.bool(), in.structs(Topic::read), in.structs(ForgottenTopic::read));
+            return new Request(
+                    in.nullableString(),
+                    in.nullableString(),
+                    in.int32(),
+                    in.int32(),
+                    in.int32(),
+                    in.int32(),
+                    in.int32(),
+                    in.int32(),
+                    in.since(2) ? in.int8() : 0,
+                    in.since(2) && in.bool(),
+                    in.structs(Topic::read),
+                    in.structs(ForgottenTopic::read));
         }
     }
 
@@ -33,9 +57,19 @@ public final class ShareFetchMessages {
     }
 
     /** The endpoints are those of the leaders that the partitions name. */
-    public record Response(KafkaError errorCode, @Nullable String errorMessage, int acquisitionLockTimeoutMs, List<TopicResult> responses, List<NodeEndpoint> nodeEndpoints) {
+    public record Response(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            int acquisitionLockTimeoutMs,
+            List<TopicResult> responses,
+            List<NodeEndpoint> nodeEndpoints) {
         private void write(WireWriter out) {
-            out.throttleTime().error(errorCode).nullableString(errorMessage).int32(acquisitionLockTimeoutMs).structs(responses, TopicResult::write).structs(nodeEndpoints, NodeEndpoint::write);
+            out.throttleTime()
+                    .error(errorCode)
+                    .nullableString(errorMessage)
+                    .int32(acquisitionLockTimeoutMs)
+                    .structs(responses, TopicResult::write)
+                    .structs(nodeEndpoints, NodeEndpoint::write);
         }
     }
 
@@ -47,9 +81,24 @@ public final class ShareFetchMessages {
     }
 
     /** {@code records} is not copied. It has whole batches, of which the member holds only the acquired records. */
-    public record PartitionResult(int partitionIndex, KafkaError errorCode, @Nullable String errorMessage, KafkaError acknowledgeErrorCode, @Nullable String acknowledgeErrorMessage, LeaderIdAndEpoch currentLeader, ByteBuffer records, List<AcquiredRecords> acquiredRecords) {
+    public record PartitionResult(
+            int partitionIndex,
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            KafkaError acknowledgeErrorCode,
+            @Nullable String acknowledgeErrorMessage,
+            LeaderIdAndEpoch currentLeader,
+            ByteBuffer records,
+            List<AcquiredRecords> acquiredRecords) {
         private void write(WireWriter out) {
-            out.int32(partitionIndex).error(errorCode).nullableString(errorMessage).error(acknowledgeErrorCode).nullableString(acknowledgeErrorMessage).struct(currentLeader, LeaderIdAndEpoch::write).records(records).structs(acquiredRecords, AcquiredRecords::write);
+            out.int32(partitionIndex)
+                    .error(errorCode)
+                    .nullableString(errorMessage)
+                    .error(acknowledgeErrorCode)
+                    .nullableString(acknowledgeErrorMessage)
+                    .struct(currentLeader, LeaderIdAndEpoch::write)
+                    .records(records)
+                    .structs(acquiredRecords, AcquiredRecords::write);
         }
     }
 

@@ -17,16 +17,34 @@ public final class ShareGroupHeartbeatMessages {
     private ShareGroupHeartbeatMessages() {}
 
     /** The epoch is 0 to join and -1 to leave. A field that is null has not changed since the last heartbeat. */
-    public record Request(String groupId, String memberId, int memberEpoch, @Nullable String rackId, @Nullable List<String> subscribedTopicNames) {
+    public record Request(
+            String groupId,
+            String memberId,
+            int memberEpoch,
+            @Nullable String rackId,
+            @Nullable List<String> subscribedTopicNames) {
         private static Request read(WireReader in) {
-            return new Request(in.string(), in.string(), in.int32(), in.nullableString(), in.nullableArray(WireReader::string));
+            return new Request(
+                    in.string(), in.string(), in.int32(), in.nullableString(), in.nullableArray(WireReader::string));
         }
     }
 
     /** The assignment is null if it has not changed. */
-    public record Response(KafkaError errorCode, @Nullable String errorMessage, @Nullable String memberId, int memberEpoch, int heartbeatIntervalMs, @Nullable Assignment assignment) {
+    public record Response(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            @Nullable String memberId,
+            int memberEpoch,
+            int heartbeatIntervalMs,
+            @Nullable Assignment assignment) {
         private void write(WireWriter out) {
-            out.throttleTime().error(errorCode).nullableString(errorMessage).nullableString(memberId).int32(memberEpoch).int32(heartbeatIntervalMs).nullableStruct(assignment, Assignment::write);
+            out.throttleTime()
+                    .error(errorCode)
+                    .nullableString(errorMessage)
+                    .nullableString(memberId)
+                    .int32(memberEpoch)
+                    .int32(heartbeatIntervalMs)
+                    .nullableStruct(assignment, Assignment::write);
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.tidemark.replication.fetch.internal;
 
-import io.tidemark.runtime.Cancellable;
 import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchSessions;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;

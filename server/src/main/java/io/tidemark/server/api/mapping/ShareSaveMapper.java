@@ -20,7 +20,8 @@ public final class ShareSaveMapper {
 
     /** @param requests claims and saves of one queue; at least one */
     public static SaveQueueRequest saveRequest(List<ShareRequest> requests) {
-        SaveQueueRequest.Builder wire = SaveQueueRequest.newBuilder().setGroup(requests.get(0).group());
+        SaveQueueRequest.Builder wire =
+                SaveQueueRequest.newBuilder().setGroup(requests.get(0).group());
         for (ShareRequest request : requests) {
             SaveQueueRequest.Entry.Builder entry = SaveQueueRequest.Entry.newBuilder();
             if (request instanceof ShareRequest.Save save) {
@@ -38,14 +39,21 @@ public final class ShareSaveMapper {
     }
 
     public static List<ShareRequest> requests(SaveQueueRequest wire) {
-        return wire.getEntriesList().stream().map(entry -> request(wire.getGroup(), entry)).toList();
+        return wire.getEntriesList().stream()
+                .map(entry -> request(wire.getGroup(), entry))
+                .toList();
     }
 
     private static ShareRequest request(String group, SaveQueueRequest.Entry entry) {
         PartitionId partition = fromWire(entry.getPartition());
         return entry.hasState()
                 ? new ShareRequest.Save(
-                        0, group, partition, entry.getClaim(), entry.getSequence(), ShareMapper.fromWire(entry.getState()))
+                        0,
+                        group,
+                        partition,
+                        entry.getClaim(),
+                        entry.getSequence(),
+                        ShareMapper.fromWire(entry.getState()))
                 : new ShareRequest.Claim(0, group, partition, entry.getLeaderEpoch());
     }
 
@@ -83,7 +91,8 @@ public final class ShareSaveMapper {
         }
         SharePolicy policy = ShareMapper.fromWire(entry.getPolicy());
         return entry.hasState()
-                ? new ShareResponse.Claimed(entry.getClaim(), ShareMapper.fromWire(entry.getState()), policy, entry.getMemoryLow())
+                ? new ShareResponse.Claimed(
+                        entry.getClaim(), ShareMapper.fromWire(entry.getState()), policy, entry.getMemoryLow())
                 : new ShareResponse.Saved(policy, entry.getMemoryLow());
     }
 
@@ -98,12 +107,16 @@ public final class ShareSaveMapper {
 
     public static List<ShareResponse.Unattended> unattended(AttendQueuesRequest wire) {
         return wire.getEntriesList().stream()
-                .map(each -> new ShareResponse.Unattended(each.getGroup(), fromWire(each.getPartition()), each.getLeaderEpoch()))
+                .map(each -> new ShareResponse.Unattended(
+                        each.getGroup(), fromWire(each.getPartition()), each.getLeaderEpoch()))
                 .toList();
     }
 
     private static QueuePartitionId toWire(PartitionId id) {
-        return QueuePartitionId.newBuilder().setTopicId(id.topic().toString()).setPartition(id.partition()).build();
+        return QueuePartitionId.newBuilder()
+                .setTopicId(id.topic().toString())
+                .setPartition(id.partition())
+                .build();
     }
 
     private static PartitionId fromWire(QueuePartitionId wire) {

@@ -1,15 +1,9 @@
 package io.tidemark.server.grpc.control;
 
-import io.tidemark.wire.internal.v1.AttendQueuesResponse;
-import io.tidemark.wire.internal.v1.AttendQueuesRequest;
-import io.tidemark.wire.internal.v1.SaveQueueResponse;
-import io.tidemark.wire.internal.v1.SaveQueueRequest;
-import io.tidemark.server.api.mapping.ShareSaveMapper;
-import io.tidemark.groups.ShareResponse;
-import io.tidemark.groups.ShareRequest;
-import io.tidemark.server.api.SharePeers;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.groups.ShareRequest;
+import io.tidemark.groups.ShareResponse;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.AdminApi;
@@ -17,11 +11,13 @@ import io.tidemark.server.api.AdminRequest;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.api.SharePeers;
 import io.tidemark.server.api.mapping.DeleteRecordsMapper;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.InventoryMapper;
 import io.tidemark.server.api.mapping.LagMapper;
 import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.api.mapping.ShareSaveMapper;
 import io.tidemark.server.api.mapping.TxnMapper;
 import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.StreamContext;
@@ -33,6 +29,8 @@ import io.tidemark.server.txn.OpenWrite;
 import io.tidemark.server.txn.TxnPeers.MarkerWrite;
 import io.tidemark.server.txn.TxnService;
 import io.tidemark.txn.TxnRequest;
+import io.tidemark.wire.internal.v1.AttendQueuesRequest;
+import io.tidemark.wire.internal.v1.AttendQueuesResponse;
 import io.tidemark.wire.internal.v1.ClaimWritesRequest;
 import io.tidemark.wire.internal.v1.ClaimWritesResponse;
 import io.tidemark.wire.internal.v1.ConfirmPartitionsRequest;
@@ -40,6 +38,8 @@ import io.tidemark.wire.internal.v1.ConfirmPartitionsResponse;
 import io.tidemark.wire.internal.v1.LeaderServiceGrpc;
 import io.tidemark.wire.internal.v1.MeasureLagRequest;
 import io.tidemark.wire.internal.v1.MeasureLagResponse;
+import io.tidemark.wire.internal.v1.SaveQueueRequest;
+import io.tidemark.wire.internal.v1.SaveQueueResponse;
 import io.tidemark.wire.internal.v1.TakeInventoryRequest;
 import io.tidemark.wire.internal.v1.TakeInventoryResponse;
 import io.tidemark.wire.internal.v1.WriteMarkersRequest;
@@ -181,7 +181,8 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
         UnaryResponder<SaveQueueResponse> responder = new UnaryResponder<>(observer, meters.of("SaveQueue"));
         List<ShareRequest> requests = parse(() -> ShareSaveMapper.requests(request), responder);
         if (requests != null) {
-            queues.save(requests, responses -> responder.respond(ShareSaveMapper.saveResponse(responses), ErrorCode.NONE));
+            queues.save(
+                    requests, responses -> responder.respond(ShareSaveMapper.saveResponse(responses), ErrorCode.NONE));
         }
     }
 

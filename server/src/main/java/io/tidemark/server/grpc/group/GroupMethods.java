@@ -108,7 +108,8 @@ public final class GroupMethods implements UnaryService.Methods {
             } else if (request instanceof FetchQueueProgressRequest fetch) {
                 return new ShareRequest.ReadStates(token, fetch.getGroup());
             } else if (request instanceof DeleteQueueProgressRequest delete) {
-                return new ShareRequest.DeleteStates(token, delete.getGroup(), new TreeSet<>(Set.of(delete.getTopic())));
+                return new ShareRequest.DeleteStates(
+                        token, delete.getGroup(), new TreeSet<>(Set.of(delete.getTopic())));
             } else if (request instanceof SeekQueueRequest seek) {
                 return QueueAdminMapper.seek(token, seek, topicIds(caller));
             }

@@ -115,7 +115,8 @@ public final class GroupResponseMapper {
         listed.groups()
                 .forEach(group -> wire.addGroupsBuilder()
                         .setGroup(group.group())
-                        .setProtocol(GroupProtocol.valueOf("GROUP_PROTOCOL_" + group.type().name()))
+                        .setProtocol(GroupProtocol.valueOf(
+                                "GROUP_PROTOCOL_" + group.type().name()))
                         .setProtocolType(group.protocolType())
                         .setState(state(group.state())));
         return wire.build();
@@ -183,10 +184,11 @@ public final class GroupResponseMapper {
                 .setProtocolType("share")
                 .setState(state(queue.state()))
                 .setEpoch(queue.epoch());
-        queue.members().forEach((id, member) -> addMember(wire, id, null, member.client())
-                .setMemberEpoch(member.epoch())
-                .addAllTopics(member.topics())
-                .setAssignment(assignment(member.assignment(), names)));
+        queue.members()
+                .forEach((id, member) -> addMember(wire, id, null, member.client())
+                        .setMemberEpoch(member.epoch())
+                        .addAllTopics(member.topics())
+                        .setAssignment(assignment(member.assignment(), names)));
         return wire.build();
     }
 

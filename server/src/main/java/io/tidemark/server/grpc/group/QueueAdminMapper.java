@@ -66,12 +66,11 @@ final class QueueAdminMapper {
     /** @param results of one topic */
     static DeleteQueueProgressResponse deleted(ShareResponse.TopicResults results) {
         GroupError error = results.errors().values().iterator().next();
-        String why =
-                switch (error) {
-                    case NONE -> "";
-                    case TOPIC_AUTHORIZATION_FAILED -> "the ACLs do not allow READ on the topic";
-                    default -> "the queue's progress in the topic was not deleted";
-                };
+        String why = switch (error) {
+            case NONE -> "";
+            case TOPIC_AUTHORIZATION_FAILED -> "the ACLs do not allow READ on the topic";
+            default -> "the queue's progress in the topic was not deleted";
+        };
         return Responses.withError(DeleteQueueProgressResponse.getDefaultInstance(), ErrorCodes.ofGroup(error), why);
     }
 }

@@ -87,7 +87,8 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
     private void ack(Ack wire) {
         PlainMapper.require(session != null, "the first message must have a start");
         TopicPartition partition = PlainGroupMapper.partition(wire);
-        if (!endIfDenied(caller, group, List.of(partition.topic())) && !session().tryAck(partition, wire.getNextOffset())) {
+        if (!endIfDenied(caller, group, List.of(partition.topic()))
+                && !session().tryAck(partition, wire.getNextOffset())) {
             throw PlainMapper.malformed("next_offset " + wire.getNextOffset() + " is beyond what this call has sent of "
                     + Responses.brief(partition.toString()));
         }

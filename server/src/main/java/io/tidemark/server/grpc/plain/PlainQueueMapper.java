@@ -28,7 +28,9 @@ final class PlainQueueMapper {
     }
 
     static int maxRecords(QueueSubscription wire) {
-        PlainMapper.require(wire.getMaxRecords() >= 0 && wire.getMaxRecords() <= MAX_RECORDS, "max_records must be 0 to " + MAX_RECORDS);
+        PlainMapper.require(
+                wire.getMaxRecords() >= 0 && wire.getMaxRecords() <= MAX_RECORDS,
+                "max_records must be 0 to " + MAX_RECORDS);
         return Math.max(1, wire.getMaxRecords());
     }
 
@@ -37,7 +39,8 @@ final class PlainQueueMapper {
             case OUTCOME_ACCEPT -> QueuePort.Outcome.ACCEPT;
             case OUTCOME_RELEASE -> QueuePort.Outcome.RELEASE;
             case OUTCOME_REJECT -> QueuePort.Outcome.REJECT;
-            case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> throw PlainMapper.malformed("outcome must be ACCEPT, RELEASE or REJECT");
+            case OUTCOME_UNSPECIFIED, UNRECOGNIZED ->
+                throw PlainMapper.malformed("outcome must be ACCEPT, RELEASE or REJECT");
         };
     }
 

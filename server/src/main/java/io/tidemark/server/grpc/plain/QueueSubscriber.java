@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * One call of {@code SubscribeQueue}. The port acts in this broker's name, so the caller's rights are checked here: at the start, for each
  * delivery and each ack, and periodically. Confirmations need no bound of their own, since deliveries stop when the caller does not read.
  */
-final class QueueSubscriber extends ReadingCall<SubscribeQueueRequest, SubscribeQueueResponse> implements QueuePort.Events {
+final class QueueSubscriber extends ReadingCall<SubscribeQueueRequest, SubscribeQueueResponse>
+        implements QueuePort.Events {
     /** Half of what a stopping broker waits for its subscribers. */
     static final Duration DRAIN_AT_STOP = Duration.ofSeconds(1);
 
@@ -80,7 +81,8 @@ final class QueueSubscriber extends ReadingCall<SubscribeQueueRequest, Subscribe
             return;
         }
         if (caller.isRestricted()) {
-            rightsCheck = loop.scheduleEvery(GroupSubscriber.RIGHTS_CHECK_PERIOD, () -> endIfDenied(caller, group, selection.topics()));
+            rightsCheck = loop.scheduleEvery(
+                    GroupSubscriber.RIGHTS_CHECK_PERIOD, () -> endIfDenied(caller, group, selection.topics()));
         }
         read(new Flow(), 0, Isolation.ISOLATION_UNSPECIFIED);
     }
@@ -95,14 +97,21 @@ final class QueueSubscriber extends ReadingCall<SubscribeQueueRequest, Subscribe
             throw PlainMapper.malformed("this call has no unacknowledged delivery " + id);
         }
         if (!endIfDenied(caller, group, List.of(delivery.topic()))) {
-            delivery.receipt().acknowledge(outcome, delayMs, error -> write(() -> call.onNext(PlainQueueMapper.confirmation(id, error))));
+            delivery.receipt()
+                    .acknowledge(
+                            outcome,
+                            delayMs,
+                            error -> write(() -> call.onNext(PlainQueueMapper.confirmation(id, error))));
             proceed();
         }
     }
 
     @Override
     public void onDeliveries(List<QueuePort.Delivery> deliveries) {
-        List<String> topics = deliveries.stream().map(each -> each.partition().topic()).distinct().toList();
+        List<String> topics = deliveries.stream()
+                .map(each -> each.partition().topic())
+                .distinct()
+                .toList();
         if (endIfDenied(caller, group, topics)) {
             return;
         }

@@ -218,8 +218,7 @@ abstract class ReadingCall<Q, A> implements OpenStream {
     void send(List<LogRecord> records, A response) {
         demandedBytes = 0;
         tooHeavyBytes = 0;
-        long sizeBytes =
-                records.stream().mapToLong(PlainMapper::weightBytes).sum();
+        long sizeBytes = records.stream().mapToLong(PlainMapper::weightBytes).sum();
         credit.spend(sizeBytes);
         throttle.fetched(sizeBytes);
         write(() -> call.onNext(response));

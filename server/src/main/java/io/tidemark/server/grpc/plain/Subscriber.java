@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   any       cancel, deadline, stop      ends, and releases what it holds at once
  * </pre>
  */
-public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeResponse> implements SubscribePort.Listener {
+public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeResponse>
+        implements SubscribePort.Listener {
     private final SubscribePort port;
     private final Caller caller;
     private String topic = "";

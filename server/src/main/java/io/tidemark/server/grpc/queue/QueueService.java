@@ -55,14 +55,16 @@ public final class QueueService extends QueueServiceGrpc.QueueServiceImplBase {
     public void queueHeartbeat(QueueHeartbeatRequest request, StreamObserver<QueueHeartbeatResponse> observer) {
         UnaryResponder<QueueHeartbeatResponse> responder = new UnaryResponder<>(observer, heartbeatMeter);
         Caller caller = CallerContext.current();
-        Cancellable call = heartbeat(groups, caller, request, response -> responder.respond(response, AdminMapper.error(response)));
+        Cancellable call = heartbeat(
+                groups, caller, request, response -> responder.respond(response, AdminMapper.error(response)));
         responder.whenGone(call::cancel);
     }
 
     @Override
     public StreamObserver<QueueRequest> queueExchange(StreamObserver<QueueResponse> responses) {
         QueueStream session = new QueueStream(port, CallerContext.current(), scheduler);
-        ResponseStream<QueueResponse> stream = new ResponseStream<>(responses, StreamBounds.FETCH, context, exchangeMeter);
+        ResponseStream<QueueResponse> stream =
+                new ResponseStream<>(responses, StreamBounds.FETCH, context, exchangeMeter);
         stream.onEnd(session::end);
         return stream.read((wire, request) ->
                 session.handle(wire, response -> request.respond(response, QueueServiceMapper.firstError(response))));

@@ -43,10 +43,14 @@ final class QueueServiceMapper {
             int delayMs = each.hasDelayMs() ? each.getDelayMs() : Acknowledgement.QUEUE_DELAY;
             int batchEpoch = each.hasBatchEpoch() ? each.getBatchEpoch() : Acknowledgement.ANY_EPOCH;
             acknowledgements
-                    .computeIfAbsent(partition(TopicId.parse(each.getTopicId()), each.getPartition()), id -> new ArrayList<>())
-                    .add(new Acknowledgement(each.getFirstOffset(), each.getLastOffset(), type(each.getType()), delayMs, batchEpoch));
+                    .computeIfAbsent(
+                            partition(TopicId.parse(each.getTopicId()), each.getPartition()), id -> new ArrayList<>())
+                    .add(new Acknowledgement(
+                            each.getFirstOffset(), each.getLastOffset(), type(each.getType()), delayMs, batchEpoch));
         }
-        require(epoch != SharePort.OPEN || (wire.hasFetch() && !wire.getClose()), "the first request must fetch, and not close");
+        require(
+                epoch != SharePort.OPEN || (wire.hasFetch() && !wire.getClose()),
+                "the first request must fetch, and not close");
         return new SharePort.Request(
                 member,
                 wire.getClose() ? SharePort.CLOSE : epoch,
@@ -62,7 +66,8 @@ final class QueueServiceMapper {
             case TYPE_RENEW -> Acknowledgement.Type.RENEW;
             case TYPE_RETURN -> Acknowledgement.Type.RETURN;
             case TYPE_GAP -> Acknowledgement.Type.GAP;
-            case TYPE_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("an acknowledgement needs a known type");
+            case TYPE_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalArgumentException("an acknowledgement needs a known type");
         };
     }
 
@@ -125,10 +130,11 @@ final class QueueServiceMapper {
         if (ack != null) {
             wire.setAcknowledgeError(ErrorCodes.toWire(ack.error())).setAcknowledgeErrorMessage(ack.message());
         }
-        part.acquired().forEach(each -> wire.addAcquiredBuilder()
-                .setFirstOffset(each.first())
-                .setLastOffset(each.last())
-                .setDeliveryCount(each.deliveries()));
+        part.acquired()
+                .forEach(each -> wire.addAcquiredBuilder()
+                        .setFirstOffset(each.first())
+                        .setLastOffset(each.last())
+                        .setDeliveryCount(each.deliveries()));
         return wire.build();
     }
 
@@ -136,7 +142,8 @@ final class QueueServiceMapper {
     static ErrorCode firstError(QueueResponse response) {
         return Stream.concat(
                         Stream.of(response.getError()),
-                        response.getResultsList().stream().flatMap(each -> Stream.of(each.getAcknowledgeError(), each.getFetchError())))
+                        response.getResultsList().stream()
+                                .flatMap(each -> Stream.of(each.getAcknowledgeError(), each.getFetchError())))
                 .map(ErrorCodes::fromWire)
                 .filter(error -> error != ErrorCode.NONE)
                 .findFirst()
@@ -168,7 +175,8 @@ final class QueueServiceMapper {
         if (assigned.assignment() != null) {
             GroupAssignment.Builder topics = wire.getAssignmentBuilder();
             PartitionId.byTopic(assigned.assignment())
-                    .forEach((id, numbers) -> topics.addTopicsBuilder().setTopicId(id.toString()).addAllPartitions(numbers));
+                    .forEach((id, numbers) ->
+                            topics.addTopicsBuilder().setTopicId(id.toString()).addAllPartitions(numbers));
         }
         return wire.setMemberEpoch(assigned.epoch())
                 .setHeartbeatIntervalMs(assigned.heartbeatIntervalMs())

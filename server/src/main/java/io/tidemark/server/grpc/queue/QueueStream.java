@@ -56,7 +56,8 @@ public final class QueueStream {
     /** The callback runs once, on any thread, unless the stream ends first. Every refusal is a response with an error. */
     public void handle(QueueRequest wire, Consumer<QueueResponse> callback) {
         long id = wire.getCorrelationId();
-        BiConsumer<ErrorCode, String> respond = (error, why) -> callback.accept(QueueServiceMapper.response(id, error, why).build());
+        BiConsumer<ErrorCode, String> respond = (error, why) ->
+                callback.accept(QueueServiceMapper.response(id, error, why).build());
         if (wire.getEndWait()) {
             endWait();
             respond.accept(ErrorCode.NONE, "");
@@ -64,7 +65,9 @@ public final class QueueStream {
             respond.accept(ErrorCode.INVALID_REQUEST, "the response to the previous request is outstanding");
         } else if (member == null && wire.getGroup().isEmpty()) {
             // Retriable: a client does not notice that an idle stream was replaced.
-            respond.accept(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, "the first request of a stream must name the group and the member");
+            respond.accept(
+                    ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
+                    "the first request of a stream must name the group and the member");
         } else {
             SharePort.Request request = parse(wire, respond);
             if (request != null) {

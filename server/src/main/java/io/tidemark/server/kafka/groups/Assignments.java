@@ -28,7 +28,8 @@ final class Assignments {
     }
 
     /** Leaves out topics that were deleted. */
-    static ConsumerGroupDescribeMessages.Assignment named(MetadataApi metadata, Caller caller, Collection<PartitionId> partitions) {
+    static ConsumerGroupDescribeMessages.Assignment named(
+            MetadataApi metadata, Caller caller, Collection<PartitionId> partitions) {
         List<ConsumerGroupDescribeMessages.TopicPartitions> topics = new ArrayList<>();
         PartitionId.byTopic(partitions).forEach((id, indexes) -> {
             ClusterMetadata.Topic topic = metadata.lookUp(caller, new TopicSelection.ById(List.of(id)))

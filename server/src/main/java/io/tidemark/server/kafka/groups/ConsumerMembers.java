@@ -162,7 +162,8 @@ final class ConsumerMembers {
                 Codes.host(member.client()),
                 List.copyOf(member.subscription().topics()),
                 member.subscription().pattern().regex(),
-                Assignments.named(metadata, caller, member.ownership().assigned().keySet()),
+                Assignments.named(
+                        metadata, caller, member.ownership().assigned().keySet()),
                 Assignments.named(metadata, caller, member.target()),
                 member.isGuest() ? CLASSIC_MEMBER : CONSUMER_MEMBER);
     }

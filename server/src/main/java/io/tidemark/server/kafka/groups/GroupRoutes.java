@@ -34,7 +34,8 @@ public final class GroupRoutes {
     private GroupRoutes() {}
 
     public static List<Route<?, ?>> routes(BrokerApi api, Clock clock) {
-        return Stream.concat(ofConsumers(api, clock).stream(), ofQueues(api).stream()).toList();
+        return Stream.concat(ofConsumers(api, clock).stream(), ofQueues(api).stream())
+                .toList();
     }
 
     private static List<Route<?, ?>> ofQueues(BrokerApi api) {
@@ -42,11 +43,23 @@ public final class GroupRoutes {
         ShareOffsetDescriptions offsets = new ShareOffsetDescriptions(api.lag(), api.metadata());
         ShareOffsetChanges changes = new ShareOffsetChanges(api.groups(), api.metadata());
         return List.of(
-                Route.of(ShareGroupHeartbeatMessages.API, Kind.COORDINATION, NeededLeaderships.ofGroups(), members::heartbeat),
+                Route.of(
+                        ShareGroupHeartbeatMessages.API,
+                        Kind.COORDINATION,
+                        NeededLeaderships.ofGroups(),
+                        members::heartbeat),
                 Route.of(ShareGroupDescribeMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), members::describe),
-                Route.of(DescribeShareGroupOffsetsMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), offsets::describe),
+                Route.of(
+                        DescribeShareGroupOffsetsMessages.API,
+                        Kind.OTHER,
+                        NeededLeaderships.ofGroups(),
+                        offsets::describe),
                 Route.of(AlterShareGroupOffsetsMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), changes::alter),
-                Route.of(DeleteShareGroupOffsetsMessages.API, Kind.OTHER, NeededLeaderships.ofGroups(), changes::delete));
+                Route.of(
+                        DeleteShareGroupOffsetsMessages.API,
+                        Kind.OTHER,
+                        NeededLeaderships.ofGroups(),
+                        changes::delete));
     }
 
     private static List<Route<?, ?>> ofConsumers(BrokerApi api, Clock clock) {

@@ -32,7 +32,8 @@ final class ShareMembers {
         this.metadata = metadata;
     }
 
-    void heartbeat(ShareGroupHeartbeatMessages.Request request, Exchange<ShareGroupHeartbeatMessages.Response> exchange) {
+    void heartbeat(
+            ShareGroupHeartbeatMessages.Request request, Exchange<ShareGroupHeartbeatMessages.Response> exchange) {
         if (request.groupId().isEmpty() || request.memberId().isEmpty() || "".equals(request.rackId())) {
             var failed = new Response.Failed(GroupError.INVALID_REQUEST, "the group, member or rack id is empty");
             Calls.respond(exchange, failed, assigned(exchange, failed));

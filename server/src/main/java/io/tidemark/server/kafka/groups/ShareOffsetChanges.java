@@ -39,7 +39,9 @@ final class ShareOffsetChanges {
         this.metadata = metadata;
     }
 
-    void alter(AlterShareGroupOffsetsMessages.Request request, Exchange<AlterShareGroupOffsetsMessages.Response> exchange) {
+    void alter(
+            AlterShareGroupOffsetsMessages.Request request,
+            Exchange<AlterShareGroupOffsetsMessages.Response> exchange) {
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
         for (Topic topic : request.topics()) {
             for (Partition each : topic.partitions()) {
@@ -75,18 +77,30 @@ final class ShareOffsetChanges {
         return RequestedTopics.BY_NAME.get(topic.topicName(), Absent.TOPIC_ID).partition(partition.partitionIndex());
     }
 
-    void delete(DeleteShareGroupOffsetsMessages.Request request, Exchange<DeleteShareGroupOffsetsMessages.Response> exchange) {
+    void delete(
+            DeleteShareGroupOffsetsMessages.Request request,
+            Exchange<DeleteShareGroupOffsetsMessages.Response> exchange) {
         SortedSet<String> topics = new TreeSet<>();
         request.topics().forEach(topic -> topics.add(topic.topicName()));
-        Calls.one(groups, exchange, new ShareRequest.DeleteStates(groups.newToken(), request.groupId(), topics), response -> {
-            List<DeleteShareGroupOffsetsMessages.TopicResult> deleted = new ArrayList<>();
-            if (response instanceof ShareResponse.TopicResults results) {
-                results.errors().forEach((topic, error) -> deleted.add(new DeleteShareGroupOffsetsMessages.TopicResult(
-                        topic, error == GroupError.NONE ? idOf(exchange.caller(), topic) : Absent.TOPIC_ID, Codes.error(error), message(error))));
-            }
-            return new DeleteShareGroupOffsetsMessages.Response(
-                    Codes.error(DeleteShareGroupOffsetsMessages.API, exchange, response), Codes.message(response), deleted);
-        });
+        Calls.one(
+                groups,
+                exchange,
+                new ShareRequest.DeleteStates(groups.newToken(), request.groupId(), topics),
+                response -> {
+                    List<DeleteShareGroupOffsetsMessages.TopicResult> deleted = new ArrayList<>();
+                    if (response instanceof ShareResponse.TopicResults results) {
+                        results.errors()
+                                .forEach((topic, error) -> deleted.add(new DeleteShareGroupOffsetsMessages.TopicResult(
+                                        topic,
+                                        error == GroupError.NONE ? idOf(exchange.caller(), topic) : Absent.TOPIC_ID,
+                                        Codes.error(error),
+                                        message(error))));
+                    }
+                    return new DeleteShareGroupOffsetsMessages.Response(
+                            Codes.error(DeleteShareGroupOffsetsMessages.API, exchange, response),
+                            Codes.message(response),
+                            deleted);
+                });
     }
 
     /** Null where the client's own text for the code is clear. */
@@ -95,7 +109,10 @@ final class ShareOffsetChanges {
     }
 
     private UUID idOf(Caller caller, String topic) {
-        TopicId id = metadata.lookUp(caller, new TopicSelection.ByName(List.of(topic))).topics().get(0).id();
+        TopicId id = metadata.lookUp(caller, new TopicSelection.ByName(List.of(topic)))
+                .topics()
+                .get(0)
+                .id();
         return id == null ? Absent.TOPIC_ID : id.toUuid();
     }
 }

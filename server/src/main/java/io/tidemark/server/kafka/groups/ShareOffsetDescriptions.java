@@ -65,7 +65,8 @@ final class ShareOffsetDescriptions {
         try {
             lags.describeQueue(caller, group, done);
         } catch (NotAuthorizedException e) {
-            done.accept(new DescribedQueue(ErrorCode.AUTHORIZATION_FAILED, String.valueOf(e.getMessage()), new TreeMap<>()));
+            done.accept(new DescribedQueue(
+                    ErrorCode.AUTHORIZATION_FAILED, String.valueOf(e.getMessage()), new TreeMap<>()));
         }
     }
 
@@ -75,28 +76,36 @@ final class ShareOffsetDescriptions {
         }
         List<Topic> topics = Objects.requireNonNullElseGet(group.topics(), () -> topicsOf(queue));
         return new GroupResult(
-                group.groupId(), topics.stream().map(topic -> topic(caller, topic, queue)).toList(), KafkaError.NONE, null);
+                group.groupId(),
+                topics.stream().map(topic -> topic(caller, topic, queue)).toList(),
+                KafkaError.NONE,
+                null);
     }
 
     private static List<Topic> topicsOf(DescribedQueue queue) {
         Map<String, Topic> topics = new LinkedHashMap<>();
         for (TopicPartition each : queue.partitions().keySet()) {
-            topics.computeIfAbsent(each.topic(), name -> new Topic(name, new ArrayList<>())).partitions().add(each.partition());
+            topics.computeIfAbsent(each.topic(), name -> new Topic(name, new ArrayList<>()))
+                    .partitions()
+                    .add(each.partition());
         }
         return List.copyOf(topics.values());
     }
 
     private TopicResult topic(Caller caller, Topic asked, DescribedQueue queue) {
         String name = asked.topicName();
-        ClusterMetadata.Topic topic = metadata.lookUp(caller, new TopicSelection.ByName(List.of(name))).topics().get(0);
+        ClusterMetadata.Topic topic = metadata.lookUp(caller, new TopicSelection.ByName(List.of(name)))
+                .topics()
+                .get(0);
         TopicId id = topic.id();
         KafkaError error = topic.error().isDenial() ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE;
         List<PartitionResult> partitions = new ArrayList<>();
         for (int index : asked.partitions()) {
             QueueLag lag = id == null || index < 0 ? null : queue.partitions().get(new TopicPartition(name, index));
-            partitions.add(lag != null && lag.topicId().equals(id)
-                    ? new PartitionResult(index, lag.startOffset(), UNKNOWN, lag.records(), error, null)
-                    : new PartitionResult(index, UNKNOWN, UNKNOWN, UNKNOWN, error, null));
+            partitions.add(
+                    lag != null && lag.topicId().equals(id)
+                            ? new PartitionResult(index, lag.startOffset(), UNKNOWN, lag.records(), error, null)
+                            : new PartitionResult(index, UNKNOWN, UNKNOWN, UNKNOWN, error, null));
         }
         return new TopicResult(name, id == null ? Absent.TOPIC_ID : id.toUuid(), partitions);
     }
@@ -105,8 +114,12 @@ final class ShareOffsetDescriptions {
         return switch (error) {
             case AUTHORIZATION_FAILED -> KafkaError.GROUP_AUTHORIZATION_FAILED;
             case FORMAT_TOO_OLD -> KafkaError.UNSUPPORTED_VERSION;
-            case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, GROUP_ID_NOT_FOUND, INVALID_GROUP_ID, INVALID_REQUEST ->
-                KafkaError.valueOf(error.name());
+            case NOT_COORDINATOR,
+                    COORDINATOR_NOT_AVAILABLE,
+                    COORDINATOR_LOAD_IN_PROGRESS,
+                    GROUP_ID_NOT_FOUND,
+                    INVALID_GROUP_ID,
+                    INVALID_REQUEST -> KafkaError.valueOf(error.name());
             default -> KafkaError.UNKNOWN_SERVER_ERROR;
         };
     }

@@ -104,7 +104,10 @@ public final class ServiceKeytab implements HealthCheck {
         try {
             return new KerberosPrincipal(service).getRealm();
         } catch (IllegalArgumentException e) {
-            List<String> realms = keys.stream().map(key -> key.getPrincipal().getRealm()).distinct().toList();
+            List<String> realms = keys.stream()
+                    .map(key -> key.getPrincipal().getRealm())
+                    .distinct()
+                    .toList();
             return realms.size() == 1 ? realms.get(0) : "";
         }
     }

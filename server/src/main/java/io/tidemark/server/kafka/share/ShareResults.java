@@ -85,7 +85,10 @@ final class ShareResults {
 
     private static ShareAcknowledgeMessages.PartitionResult acknowledged(PartitionResult each) {
         return new ShareAcknowledgeMessages.PartitionResult(
-                each.partitionIndex(), each.acknowledgeErrorCode(), each.acknowledgeErrorMessage(), each.currentLeader());
+                each.partitionIndex(),
+                each.acknowledgeErrorCode(),
+                each.acknowledgeErrorMessage(),
+                each.currentLeader());
     }
 
     private @Nullable String message() {
@@ -105,7 +108,8 @@ final class ShareResults {
                         fetch == null || fetchCode == KafkaError.NONE ? null : fetch.message(),
                         acknowledgeCode,
                         acknowledge == null ? null : acknowledge.message(),
-                        fetchCode == KafkaError.NOT_LEADER_OR_FOLLOWER || acknowledgeCode == KafkaError.NOT_LEADER_OR_FOLLOWER
+                        fetchCode == KafkaError.NOT_LEADER_OR_FOLLOWER
+                                        || acknowledgeCode == KafkaError.NOT_LEADER_OR_FOLLOWER
                                 ? leader(id)
                                 : UNUSED_LEADER,
                         part.batches(),
@@ -120,7 +124,8 @@ final class ShareResults {
             return KafkaError.NONE;
         }
         outcome = outcome == ErrorCode.NONE ? error.error() : outcome;
-        return error.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && topic(id).error() == KafkaError.UNKNOWN_TOPIC_ID
+        return error.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                        && topic(id).error() == KafkaError.UNKNOWN_TOPIC_ID
                 ? KafkaError.UNKNOWN_TOPIC_ID
                 : mapping.apply(error.error());
     }

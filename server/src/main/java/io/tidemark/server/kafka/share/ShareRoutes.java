@@ -46,7 +46,11 @@ public final class ShareRoutes {
         return List.of(
                 Route.of(ShareFetchMessages.API, Kind.FETCH, NeededLeaderships.ofShareFetch(), handlers::fetch),
                 // Kafka's clients hold no records of a partition that this broker is only taking over.
-                Route.of(ShareAcknowledgeMessages.API, Kind.COORDINATION, NeededLeaderships.none(), handlers::acknowledge));
+                Route.of(
+                        ShareAcknowledgeMessages.API,
+                        Kind.COORDINATION,
+                        NeededLeaderships.none(),
+                        handlers::acknowledge));
     }
 
     private void fetch(ShareFetchMessages.Request request, Exchange<ShareFetchMessages.Response> exchange) {
@@ -72,7 +76,8 @@ public final class ShareRoutes {
                 releasing(result -> fetched(exchange, sent, result))));
     }
 
-    private void fetched(Exchange<ShareFetchMessages.Response> exchange, Acknowledgements sent, SharePort.Result result) {
+    private void fetched(
+            Exchange<ShareFetchMessages.Response> exchange, Acknowledgements sent, SharePort.Result result) {
         ShareResults results = results(exchange, sent, result);
         ShareFetchMessages.Response response = results.ofFetch();
         ErrorCode outcome = results.outcome();
@@ -83,7 +88,8 @@ public final class ShareRoutes {
         }
     }
 
-    private void acknowledge(ShareAcknowledgeMessages.Request request, Exchange<ShareAcknowledgeMessages.Response> exchange) {
+    private void acknowledge(
+            ShareAcknowledgeMessages.Request request, Exchange<ShareAcknowledgeMessages.Response> exchange) {
         Acknowledgements sent = new Acknowledgements(request.topics(), request.isRenewAck());
         SharePort.Member member = member(request.groupId(), request.memberId(), exchange);
         exchange.cancelOnClose(shares.exchange(

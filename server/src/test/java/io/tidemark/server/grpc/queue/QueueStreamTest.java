@@ -55,7 +55,9 @@ final class QueueStreamTest implements SharePort {
     }
 
     private void send(String text) throws IOException {
-        stream.handle(TextFormat.parse(text, QueueRequest.class), response -> events.add(QueueServiceMapper.firstError(response).name()));
+        stream.handle(
+                TextFormat.parse(text, QueueRequest.class),
+                response -> events.add(QueueServiceMapper.firstError(response).name()));
         scheduler.runDue();
     }
 
@@ -71,10 +73,12 @@ final class QueueStreamTest implements SharePort {
         send("fetch {}");
         assertThat(events).containsExactly("FETCH_SESSION_ID_NOT_FOUND");
         exchange(OPENING);
-        exchange("member_id: 'other' acknowledgements { " + TOPIC + " last_offset: 4 type: TYPE_RELEASE delay_ms: 0 batch_epoch: 3 }");
+        exchange("member_id: 'other' acknowledgements { " + TOPIC
+                + " last_offset: 4 type: TYPE_RELEASE delay_ms: 0 batch_epoch: 3 }");
         exchange("close: true");
         assertThat(requests).map(each -> each.member().id() + each.epoch()).containsExactly("m0", "m1", "m-1");
-        assertThat(requests.get(1).acknowledgements()).containsValue(List.of(new Acknowledgement(0, 4, Acknowledgement.Type.RELEASE, 0, 3)));
+        assertThat(requests.get(1).acknowledgements())
+                .containsValue(List.of(new Acknowledgement(0, 4, Acknowledgement.Type.RELEASE, 0, 3)));
     }
 
     @ParameterizedTest

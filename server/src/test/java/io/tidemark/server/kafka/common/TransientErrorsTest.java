@@ -144,9 +144,13 @@ final class TransientErrorsTest {
             allRetried(OffsetDeleteMessages.API, new OffsetDeleteMessages.Request("g", List.of())),
             allRetried(ShareGroupHeartbeatMessages.API, new ShareGroupHeartbeatMessages.Request("g", "m", 0, null, G)),
             allRetried(ShareGroupDescribeMessages.API, new ShareGroupDescribeMessages.Request(G, false)),
-            allRetried(DescribeShareGroupOffsetsMessages.API, new DescribeShareGroupOffsetsMessages.Request(List.of(new DescribeShareGroupOffsetsMessages.Group("g", null)))),
+            allRetried(
+                    DescribeShareGroupOffsetsMessages.API,
+                    new DescribeShareGroupOffsetsMessages.Request(
+                            List.of(new DescribeShareGroupOffsetsMessages.Group("g", null)))),
             allRetried(AlterShareGroupOffsetsMessages.API, new AlterShareGroupOffsetsMessages.Request("g", List.of())),
-            allRetried(DeleteShareGroupOffsetsMessages.API, new DeleteShareGroupOffsetsMessages.Request("g", List.of())),
+            allRetried(
+                    DeleteShareGroupOffsetsMessages.API, new DeleteShareGroupOffsetsMessages.Request("g", List.of())),
             allRetried(DeleteGroupsMessages.API, new DeleteGroupsMessages.Request(G)),
             allRetried(DescribeGroupsMessages.API, new DescribeGroupsMessages.Request(G, false)),
             allRetried(ConsumerGroupDescribeMessages.API, new ConsumerGroupDescribeMessages.Request(G, false)),

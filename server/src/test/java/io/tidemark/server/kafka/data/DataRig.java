@@ -235,8 +235,7 @@ final class DataRig {
                 brokers,
                 new TreeMap<>(Map.of("t", new TopicState("t", ID, new TreeMap<>(), partitions))),
                 BrokerPolicy.NONE);
-        return new ClusterView(
-                controller, 1, brokers, view.topics(), view.policy(), view.topicNames(), format, links);
+        return new ClusterView(controller, 1, brokers, view.topics(), view.policy(), view.topicNames(), format, links);
     }
 
     private static <T> T unexpected() {

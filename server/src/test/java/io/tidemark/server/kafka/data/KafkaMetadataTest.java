@@ -55,13 +55,16 @@ final class KafkaMetadataTest {
     void shouldLeaveOutAnotherBrokerWhileItIsUnresponsiveAndLeadsNothing() {
         rig.format = StorageFormat.QUEUES;
         rig.unresponsive = Set.of(1, 2);
-        assertThat(send(13, named(false)).brokers()).as("it leads a topic that was not asked for").hasSize(2);
+        assertThat(send(13, named(false)).brokers())
+                .as("it leads a topic that was not asked for")
+                .hasSize(2);
 
         rig.leaders = Set.of();
         Response response = send(13, named(false, "t"));
         assertThat(response.brokers()).extracting(Broker::nodeId).containsExactly(1);
         assertThat(response.controllerId()).isEqualTo(1);
-        assertThat(response.topics().get(0).partitions().get(0).offlineReplicas()).contains(2);
+        assertThat(response.topics().get(0).partitions().get(0).offlineReplicas())
+                .contains(2);
         assertThat(describeCluster(1).brokers()).hasSize(1);
 
         rig.unresponsive = Set.of();

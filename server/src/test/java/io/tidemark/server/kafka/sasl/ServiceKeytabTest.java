@@ -34,7 +34,10 @@ final class ServiceKeytabTest {
         out.writeShort(type);
         out.writeUTF("sixteen-byte-key");
         out.writeInt(version);
-        return ByteBuffer.allocate(Integer.BYTES + bytes.size()).putInt(bytes.size()).put(bytes.toByteArray()).array();
+        return ByteBuffer.allocate(Integer.BYTES + bytes.size())
+                .putInt(bytes.size())
+                .put(bytes.toByteArray())
+                .array();
     }
 
     private Path write(byte[]... entries) throws IOException {
@@ -47,14 +50,21 @@ final class ServiceKeytabTest {
     @Test
     void shouldTakeOnlyItsServicesKeysAndSkipHoles() throws IOException {
         byte[] hole = ByteBuffer.allocate(12).putInt(-8).array();
-        Path file = write(entry("kafka", "a", 1, AES), hole, entry("kafka2", "a", 1, AES), entry("kafka", "b", 300, AES), new byte[7]);
+        Path file = write(
+                entry("kafka", "a", 1, AES),
+                hole,
+                entry("kafka2", "a", 1, AES),
+                entry("kafka", "b", 300, AES),
+                new byte[7]);
 
-        assertThat(new ServiceKeytab(file, "kafka").describe()).isEqualTo("kafka/a@R (version 1), kafka/b@R (version 300)");
+        assertThat(new ServiceKeytab(file, "kafka").describe())
+                .isEqualTo("kafka/a@R (version 1), kafka/b@R (version 300)");
     }
 
     @Test
     void shouldWarnOfAHostWithoutAUsableKey() throws IOException {
-        ServiceKeytab keytab = new ServiceKeytab(write(entry("kafka", "a.b", 1, AES), entry("kafka", "old", 1, RC4)), "kafka");
+        ServiceKeytab keytab =
+                new ServiceKeytab(write(entry("kafka", "a.b", 1, AES), entry("kafka", "old", 1, RC4)), "kafka");
 
         assertThat(keytab.warning("A.b")).isEmpty();
         assertThat(keytab.warning("a").orElseThrow()).contains("no key for kafka/a, only for kafka/a.b@R");

@@ -90,7 +90,9 @@ final class ShareRoutesTest {
                         new Acknowledgement(6, 6, Type.RELEASE),
                         new Acknowledgement(7, 8, Type.REJECT),
                         new Acknowledgement(10, 99, Type.RENEW));
-        assertThat(port.last.fetch().maxRecords()).as("a renewal fetches nothing").isZero();
+        assertThat(port.last.fetch().maxRecords())
+                .as("a renewal fetches nothing")
+                .isZero();
     }
 
     @Test
@@ -106,7 +108,10 @@ final class ShareRoutesTest {
                 new Batch(2, 1, List.of(1)),
                 new Batch(0, 1, List.of(1)),
                 new Batch(Long.MAX_VALUE, Long.MIN_VALUE, List.of(1, 2)),
-                new Batch(1, tooMany, IntStream.range(0, tooMany).mapToObj(i -> 1 + i % 2).toList()))) {
+                new Batch(
+                        1,
+                        tooMany,
+                        IntStream.range(0, tooMany).mapToObj(i -> 1 + i % 2).toList()))) {
             var exchange = fetch(false, acknowledging(0, good), acknowledging(1, good, bad));
 
             assertThat(port.last.acknowledgements()).containsOnlyKeys(FIRST);
@@ -119,11 +124,13 @@ final class ShareRoutesTest {
 
     @Test
     void shouldHandTheBatchesToTheConnectionAndEndItsSessionsWhenItCloses() {
-        port.parts = List.of(new SharePort.Part(FIRST, null, null, ByteBuffer.allocate(9), List.of(new Acquired(1, 2, 3))));
+        port.parts =
+                List.of(new SharePort.Part(FIRST, null, null, ByteBuffer.allocate(9), List.of(new Acquired(1, 2, 3))));
 
         var exchange = fetch(false);
 
-        assertThat(partitions(exchange).get(0).acquiredRecords()).containsExactly(new ShareFetchMessages.AcquiredRecords(1, 2, 3));
+        assertThat(partitions(exchange).get(0).acquiredRecords())
+                .containsExactly(new ShareFetchMessages.AcquiredRecords(1, 2, 3));
         assertThat(exchange.lease).isSameAs(port.lease);
         assertThat(port.releases).isOne();
         assertThat(port.closed).isNull();
@@ -174,7 +181,8 @@ final class ShareRoutesTest {
     }
 
     private void fail(PartitionId partition, ErrorCode error) {
-        port.parts = List.of(new SharePort.Part(partition, new PartError(error, ""), null, ByteBuffer.allocate(0), List.of()));
+        port.parts = List.of(
+                new SharePort.Part(partition, new PartError(error, ""), null, ByteBuffer.allocate(0), List.of()));
     }
 
     private static Topic acknowledging(int index, Batch... batches) {
@@ -187,7 +195,8 @@ final class ShareRoutesTest {
 
     @SuppressWarnings("unchecked") // A route has the types of its API.
     private RecordingExchange<Response> fetch(boolean renews, Topic... topics) {
-        var request = new ShareFetchMessages.Request("g", "m", 1, 500, 1, 999, 9, 9, 0, renews, List.of(topics), List.of());
+        var request =
+                new ShareFetchMessages.Request("g", "m", 1, 500, 1, 999, 9, 9, 0, renews, List.of(topics), List.of());
         RecordingExchange<Response> exchange = new RecordingExchange<>(2, Caller.ANONYMOUS);
         ((Route<ShareFetchMessages.Request, Response>) routes.get(0)).handler().handle(request, exchange);
         return exchange;
@@ -199,6 +208,7 @@ final class ShareRoutesTest {
         var partition = new PartitionState(
                 TOPIC, new TopicPartition("t", 0), 2, 5, 0, List.of(1, 2), List.of(), List.of(), 1, 1, Movement.NONE);
         var topic = new TopicState("t", TOPIC, new TreeMap<>(), new TreeMap<>(Map.of(0, partition)));
-        return new ClusterView(2, 1, new TreeMap<>(Map.of(2, broker)), new TreeMap<>(Map.of("t", topic)), BrokerPolicy.NONE);
+        return new ClusterView(
+                2, 1, new TreeMap<>(Map.of(2, broker)), new TreeMap<>(Map.of("t", topic)), BrokerPolicy.NONE);
     }
 }
