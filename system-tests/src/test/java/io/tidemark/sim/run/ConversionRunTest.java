@@ -36,6 +36,7 @@ final class ConversionRunTest {
                 0,
                 0,
                 0,
+                0,
                 0);
 
         boolean isFound = LongStream.range(recorded, recorded + 100)
