@@ -116,7 +116,6 @@ final class KafkaEndpoint {
 
     /** Gives each listener's context, which differs only in where refusals are counted. */
     private Function<Refusals, KafkaContext> contexts(RequestLayer requests) {
-        BrokerApi api = requests.api();
         ClientBudgets budgets = requests.budgets();
         InFlightBytes frames = new InFlightBytes(config.requests().clientBudgetBytes());
         Runnable onTaken = components

@@ -369,8 +369,7 @@ final class SecurityIT {
         }
     }
 
-    @Test
-    void shouldLetNoBrokerSpeakForAnother() throws Exception {
+    private List<String> peerCallsWithoutSender() throws Exception {
         ManagedChannel channel =
                 cluster.channel(cluster.registration(1).peer(), cluster.with(cluster.authority.broker(9)));
         List<String> withoutSender = new ArrayList<>();
@@ -384,8 +383,12 @@ final class SecurityIT {
                 }
             }
         }
+        return withoutSender;
+    }
 
-        assertThat(withoutSender)
+    @Test
+    void shouldLetNoBrokerSpeakForAnother() throws Exception {
+        assertThat(peerCallsWithoutSender())
                 .containsExactlyInAnyOrder(
                         "Identify",
                         "ProbePeer",
@@ -403,6 +406,8 @@ final class SecurityIT {
                         "ClaimWrites",
                         "SaveQueue",
                         "AttendQueues",
+                        "QueueHeartbeat",
+                        "QueueExchange",
                         "TakeInventory",
                         "DescribeReplicas",
                         "FindCoordinator",

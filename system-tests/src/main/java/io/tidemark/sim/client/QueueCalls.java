@@ -60,7 +60,7 @@ public final class QueueCalls implements GroupListener {
                 new SimNetwork.Route(MessageKind.GROUP, client, broker, HEARTBEAT_TIMEOUT),
                 reply -> {
                     if (broker.running().servesClients()) {
-                        var unused = serve(broker.running().api(), request, reply::accept);
+                        var unused = serve(broker.running().api(), request, reply);
                     } else {
                         reply.accept(null);
                     }
@@ -136,7 +136,7 @@ public final class QueueCalls implements GroupListener {
             }
             if (isNext && session != null && threads.equals(server)) {
                 lastServed++;
-                session.handle(request, reply::accept);
+                session.handle(request, reply);
             } else {
                 reply.accept(null);
             }

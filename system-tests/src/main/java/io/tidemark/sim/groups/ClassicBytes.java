@@ -5,7 +5,6 @@ import io.tidemark.groups.PartitionId;
 import io.tidemark.sim.SimCluster;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -74,6 +73,8 @@ final class ClassicBytes {
     }
 
     private static Bytes finish(ByteBuffer out) {
-        return new Bytes(Arrays.copyOf(out.array(), out.position()));
+        byte[] written = new byte[out.position()];
+        out.get(0, written);
+        return new Bytes(written);
     }
 }

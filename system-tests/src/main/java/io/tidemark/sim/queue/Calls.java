@@ -76,7 +76,7 @@ record Calls(SimCluster cluster, ProcessThreads from) {
                         new SimNetwork.Route(kind, from, host, TIMEOUT),
                         reply -> {
                             if (host.running().servesClients()) {
-                                serve.accept(host, reply::accept);
+                                serve.accept(host, reply);
                             } else {
                                 reply.accept(null);
                             }

@@ -1,7 +1,6 @@
 package io.tidemark.sim.queue;
 
 import io.tidemark.groups.share.Acknowledgement;
-import io.tidemark.groups.share.Acknowledgement.Type;
 import io.tidemark.sim.queue.OffsetHistory.Ack;
 import io.tidemark.sim.queue.OffsetHistory.Delivery;
 import java.util.List;
@@ -62,7 +61,7 @@ final class DeliveryChecks {
         for (Ack ack : history.acks) {
             if (ack.isConfirmedAfter(earlier) && later.follows(ack.exchange, ack.leaderEpoch)) {
                 require(
-                        !ack.is(Type.ACCEPT, Type.REJECT),
+                        !ack.is(Acknowledgement.Type.ACCEPT, Acknowledgement.Type.REJECT),
                         QueueRule.S1,
                         history,
                         () -> later + " follows the confirmed " + ack);
@@ -72,7 +71,7 @@ final class DeliveryChecks {
         checkCounts(history, earlier, later);
         require(
                 mayHaveFailed(history, earlier)
-                        || history.mayHaveGot(earlier, Type.RETURN)
+                        || history.mayHaveGot(earlier, Acknowledgement.Type.RETURN)
                         || (hasNewClaim(earlier) && !earlier.exchange.isNative()),
                 QueueRule.S3,
                 history,
@@ -80,7 +79,7 @@ final class DeliveryChecks {
     }
 
     private void checkCounts(OffsetHistory history, Delivery earlier, Delivery later) {
-        boolean mayBeUncounted = !earlier.isSeen && history.mayHaveGot(earlier, Type.RETURN);
+        boolean mayBeUncounted = !earlier.isSeen && history.mayHaveGot(earlier, Acknowledgement.Type.RETURN);
         require(
                 later.count > earlier.count - (mayBeUncounted ? 1 : 0),
                 QueueRule.S2,
@@ -92,7 +91,7 @@ final class DeliveryChecks {
         long backoffMs =
                 (long) Math.min(queue.settings.maxBackoffMs(), queue.settings.backoffMs() * Math.pow(2, failures - 1));
         long delayMs = ack.said.delayMs() == Acknowledgement.QUEUE_DELAY ? backoffMs : ack.said.delayMs();
-        if (ack.is(Type.RELEASE) && delayMs > 0) {
+        if (ack.is(Acknowledgement.Type.RELEASE) && delayMs > 0) {
             queue.count(QueueCoverage.DELAYED);
             require(
                     mayHavePassed(delayMs, ack.exchange.arrivedMs),
@@ -112,7 +111,7 @@ final class DeliveryChecks {
                     history,
                     () -> "the " + ack + " is confirmed under the lock of " + held);
         }
-        if (ack.is(Type.ACCEPT)
+        if (ack.is(Acknowledgement.Type.ACCEPT)
                 && ack.exchange.isNative()
                 && history.deliveries.stream().noneMatch(each -> each.exchange.server.equals(ack.exchange.server))) {
             queue.count(QueueCoverage.INHERITED);
@@ -139,7 +138,12 @@ final class DeliveryChecks {
                 && held.exchange.responded < other.arrived
                 && !hasNewClaim(held)
                 && !mayHaveFailed(history, held)
-                && !history.mayHaveGot(held, Type.ACCEPT, Type.REJECT, Type.RETURN, Type.GAP);
+                && !history.mayHaveGot(
+                        held,
+                        Acknowledgement.Type.ACCEPT,
+                        Acknowledgement.Type.REJECT,
+                        Acknowledgement.Type.RETURN,
+                        Acknowledgement.Type.GAP);
     }
 
     /**
@@ -154,7 +158,7 @@ final class DeliveryChecks {
                                 && each.exchange.responded > claimed
                                 && mayHaveFailed(history, each))
                 || (storedCount >= limit
-                        && history.acksSince(claimed, Type.RELEASE, Type.RENEW)
+                        && history.acksSince(claimed, Acknowledgement.Type.RELEASE, Acknowledgement.Type.RENEW)
                                 .anyMatch(ack -> ack.exchange.isNative()));
     }
 
@@ -168,11 +172,11 @@ final class DeliveryChecks {
         long lockedMs = hasNewClaim(delivery)
                 ? delivery.exchange.arrivedMs
                 : history.acks.stream()
-                        .filter(ack -> ack.is(Type.RENEW) && ack.isConfirmedAfter(delivery))
+                        .filter(ack -> ack.is(Acknowledgement.Type.RENEW) && ack.isConfirmedAfter(delivery))
                         .map(ack -> ack.exchange.arrivedMs)
                         .reduce(delivery.exchange.respondedMs, this::renewed);
         return mayHavePassed(queue.settings.lockMs(), lockedMs)
-                || history.mayHaveGot(delivery, Type.RELEASE)
+                || history.mayHaveGot(delivery, Acknowledgement.Type.RELEASE)
                 || queue.hangUps.getOrDefault(delivery.exchange.member(), 0L) > delivery.exchange.arrived;
     }
 

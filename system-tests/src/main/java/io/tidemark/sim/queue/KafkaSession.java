@@ -2,7 +2,6 @@ package io.tidemark.sim.queue;
 
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.Acknowledgement;
-import io.tidemark.groups.share.Acknowledgement.Type;
 import io.tidemark.groups.share.Acquired;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.Caller;
@@ -90,11 +89,11 @@ final class KafkaSession {
 
     private void process(Piece piece, Acquired range) {
         LongStream.rangeClosed(range.first(), range.last()).forEach(offset -> {
-            Type type = piece.batches().stream()
+            Acknowledgement.Type type = piece.batches().stream()
                     .flatMap(batch -> Stream.ofNullable(batch.recordAt(offset)))
                     .findFirst()
                     .map(record -> worker.process(worker.checks.nameOf(piece.id()), record, range.deliveries()))
-                    .orElse(Type.GAP);
+                    .orElse(Acknowledgement.Type.GAP);
             due.computeIfAbsent(piece.id(), id -> new ArrayList<>()).add(new Acknowledgement(offset, offset, type));
         });
     }
@@ -102,7 +101,7 @@ final class KafkaSession {
     private SortedMap<PartitionId, List<Acknowledgement>> renewals() {
         SortedMap<PartitionId, List<Acknowledgement>> renewals = new TreeMap<>(due);
         renewals.replaceAll((id, all) -> all.stream()
-                .map(each -> new Acknowledgement(each.first(), each.last(), Type.RENEW))
+                .map(each -> new Acknowledgement(each.first(), each.last(), Acknowledgement.Type.RENEW))
                 .toList());
         return renewals;
     }

@@ -1,7 +1,7 @@
 package io.tidemark.sim.queue;
 
 import io.tidemark.groups.ShareRecords;
-import io.tidemark.groups.share.Acknowledgement.Type;
+import io.tidemark.groups.share.Acknowledgement;
 import io.tidemark.groups.share.ShareState;
 import io.tidemark.groups.share.ShareState.Run;
 import io.tidemark.groups.share.ShareState.Status;
@@ -141,10 +141,10 @@ final class ProgressChecks {
 
     private void checkCause(OffsetHistory history, int storedCount, boolean isFinished) {
         long offset = history.offset;
-        if (isFinished && (hasVerdict(history, Type.ACCEPT) || isSkipped(offset))) {
+        if (isFinished && (hasVerdict(history, Acknowledgement.Type.ACCEPT) || isSkipped(offset))) {
             return;
         }
-        if (!hasVerdict(history, Type.REJECT)) {
+        if (!hasVerdict(history, Acknowledgement.Type.REJECT)) {
             if (deliveries.mayBeExhausted(history, storedCount)) {
                 queue.count(QueueCoverage.EXHAUSTED);
             } else if (!isRemoved(offset)) {
@@ -158,7 +158,7 @@ final class ProgressChecks {
         }
     }
 
-    private boolean hasVerdict(OffsetHistory history, Type type) {
+    private boolean hasVerdict(OffsetHistory history, Acknowledgement.Type type) {
         return history.acksSince(moved, type).anyMatch(history::isMeant);
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.sim.queue;
 
 import io.tidemark.core.testkit.SeededRandomness;
-import io.tidemark.groups.share.Acknowledgement.Type;
+import io.tidemark.groups.share.Acknowledgement;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.client.ClientLife;
@@ -77,13 +77,13 @@ abstract class Worker {
         return random.nextInt(random.oneIn(SLOW_ONE_IN) ? 2 * queue.settings.lockMs() : QUICK_MS);
     }
 
-    final Type process(TopicPartition partition, RecordMark record, int count) {
+    final Acknowledgement.Type process(TopicPartition partition, RecordMark record, int count) {
         OffsetHistory.Delivery delivery = checks.onSeen(memberId(), partition, record, count);
         if (Objects.hashCode(record.value()) % POISON_ONE_IN == 0 || (!queue.isHealed && random.oneIn(FAILED_ONE_IN))) {
-            return Type.RELEASE;
+            return Acknowledgement.Type.RELEASE;
         }
         delivery.isDecided = true;
-        return random.oneIn(REJECTED_ONE_IN) ? Type.REJECT : Type.ACCEPT;
+        return random.oneIn(REJECTED_ONE_IN) ? Acknowledgement.Type.REJECT : Acknowledgement.Type.ACCEPT;
     }
 
     final void after(int delayMs, Runnable task) {

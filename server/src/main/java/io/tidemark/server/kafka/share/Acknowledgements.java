@@ -2,7 +2,6 @@ package io.tidemark.server.kafka.share;
 
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.Acknowledgement;
-import io.tidemark.groups.share.Acknowledgement.Type;
 import io.tidemark.kafka.wire.WireReader;
 import io.tidemark.kafka.wire.messages.ShareAcknowledgeMessages.Batch;
 import io.tidemark.kafka.wire.messages.ShareAcknowledgeMessages.Partition;
@@ -23,7 +22,12 @@ final class Acknowledgements {
     static final int MAX_RANGES = WireReader.MAX_ELEMENTS;
 
     /** By their numbers on the wire. */
-    private static final List<Type> TYPES = List.of(Type.GAP, Type.ACCEPT, Type.RELEASE, Type.REJECT, Type.RENEW);
+    private static final List<Acknowledgement.Type> TYPES = List.of(
+            Acknowledgement.Type.GAP,
+            Acknowledgement.Type.ACCEPT,
+            Acknowledgement.Type.RELEASE,
+            Acknowledgement.Type.REJECT,
+            Acknowledgement.Type.RENEW);
 
     final SortedSet<PartitionId> named = new TreeSet<>();
     final SortedMap<PartitionId, List<Acknowledgement>> valid = new TreeMap<>();
@@ -69,7 +73,7 @@ final class Acknowledgements {
             if (type < 0 || type >= TYPES.size()) {
                 return "unknown acknowledge type " + type;
             }
-            if (TYPES.get(type) == Type.RENEW && !mayRenew) {
+            if (TYPES.get(type) == Acknowledgement.Type.RENEW && !mayRenew) {
                 return "a renewal needs version 2 of the request, with IsRenewAck";
             }
             if (++ranges > MAX_RANGES) {
