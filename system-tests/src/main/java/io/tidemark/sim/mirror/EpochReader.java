@@ -161,7 +161,10 @@ final class EpochReader {
         validatedIn = leaderEpoch;
         if (end.offset() < offset) {
             onBeyondEnd(offset, "is told that its epoch " + epoch + " ends at " + end.offset());
+            // The epoch may end in copies that are not committed yet, and that the next leader lacks.
+            boolean staysAhead = wasAhead && log.wasSwitched() && !log.hasCopiedUpTo(end.offset());
             seek(end.offset(), end.epoch());
+            wasAhead = staysAhead;
             validatedIn = leaderEpoch;
         }
     }
@@ -243,8 +246,7 @@ final class EpochReader {
         if (!log.wasSwitched() && log.history().endOffset() > end && random.oneIn(AHEAD_ONE_IN)) {
             // As a job that keeps its own offsets, and has read all that the source has.
             SourceHistory.Batch last = log.history().last();
-            seek(log.history().endOffset(), last == null || random.oneIn(2) ? -1 : last.mark.epoch());
-            wasAhead = true;
+            seekAhead(log.history().endOffset(), last == null || random.oneIn(2) ? -1 : last.mark.epoch());
         } else if (consumed.isEmpty() || random.oneIn(2)) {
             seek(-1, -1);
             reset = random.oneIn(2) ? OffsetQueries.EARLIEST : OffsetQueries.LATEST;
@@ -252,6 +254,12 @@ final class EpochReader {
             BatchMark batch = random.pick(consumed);
             seek(batch.lastOffset() + 1, batch.epoch());
         }
+    }
+
+    /** To a position of the source that the mirror lacks. */
+    void seekAhead(long newOffset, int newEpoch) {
+        seek(newOffset, newEpoch);
+        wasAhead = true;
     }
 
     /** -1 for the offset to look up. */

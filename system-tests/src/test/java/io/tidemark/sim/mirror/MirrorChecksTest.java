@@ -8,6 +8,7 @@ import io.tidemark.model.Isolation;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.Violation;
@@ -129,6 +130,31 @@ final class MirrorChecksTest {
                 .containsEntry(MirrorCoverage.JUDGED_RECORDS, 2L)
                 .containsEntry(MirrorCoverage.EXCUSED_RECORDS, 2L);
         assertThat(rig.counts.excuses().used()).containsOnly(Excuse.LOST_AT_SOURCE, Excuse.UNCOPIED_AT_FAILOVER);
+    }
+
+    // Fails if: EpochReader takes the offset of a truncation for one that was committed here
+    @Test
+    void shouldCutOffAPositionAgainIfTheNextLeaderLacksUncommittedCopies() {
+        MirrorRig rig = MirrorRig.linked();
+        rig.write(3);
+        rig.settle();
+        int first = rig.cluster.leader().orElseThrow();
+        rig.cluster.network().hold(MessageKind.FETCH_ANSWER, first, 1 + first % 3);
+        rig.cluster.network().hold(MessageKind.FETCH_ANSWER, first, 1 + (first + 1) % 3);
+        rig.write(2);
+        rig.await("the leader has copied", () -> rig.leader().log().end().offset() == 5);
+        var unused = rig.operator.act(Action.FAILOVER);
+        rig.await("the topic is switched", rig.link::wasSwitched);
+        rig.write(1);
+        EpochReader reader = rig.startReader(-1, -1);
+        reader.seekAhead(6, 0);
+        rig.await("the position is cut off", () -> reader.position() == 5);
+
+        rig.cluster.crash(first);
+        rig.await("it is cut off again", () -> reader.position() < 5);
+
+        assertThat(reader.position()).isEqualTo(3);
+        assertThat(rig.counts.excuses().used()).containsOnly(Excuse.UNCOPIED_AT_FAILOVER);
     }
 
     // Fails if: ClientHistory.Reader takes every gap behind a loss at the source for a lost place
