@@ -346,43 +346,43 @@ public enum SafetyRule {
     TXN_OFFSETS_ARE_FLUSHED("T8", "transaction's offsets committed before their fsync"),
 
     /** An acknowledgement is confirmed when it is saved. Without it an accepted record returns after a failover. */
-    SHARE_ACK_WHEN_SAVED("S1", "acknowledgement confirmed before its save"),
+    SHARE_ACK_WHEN_SAVED("W1", "acknowledgement confirmed before its save"),
 
     /** A save needs the token of the last claim. Without it a deposed leader overwrites its successor's state. */
-    SAVE_CHECKS_TOKEN("S1", "deposed leader's save accepted"),
+    SAVE_CHECKS_TOKEN("W1", "deposed leader's save accepted"),
 
     /** A save needs a higher sequence than the stored one. Without it a late save brings accepted records back. */
-    SAVE_CHECKS_SEQUENCE("S1", "late save accepted"),
+    SAVE_CHECKS_SEQUENCE("W1", "late save accepted"),
 
     /** Records are delivered when their acquisition is saved. Without it a new leader repeats a delivery count. */
-    DELIVERY_WHEN_SAVED("S2", "delivery before its save"),
+    DELIVERY_WHEN_SAVED("W2", "delivery before its save"),
 
     /** Only its holder acknowledges a record. Without it a member whose lock has expired releases another's record. */
-    ACK_CHECKS_HOLDER("S3", "acknowledgement of another member's record"),
+    ACK_CHECKS_HOLDER("W3", "acknowledgement of another member's record"),
 
     /** A claim does not apply the delivery limit. Without it a leader change gives up a record in its last attempt. */
-    CLAIM_RETIRES_NOTHING("S4", "leader change gives records up"),
+    CLAIM_RETIRES_NOTHING("W4", "leader change gives records up"),
 
     /** A claim moves a queue back to where the log was truncated. Without it the new records there are skipped. */
-    CLAIM_CHECKS_EPOCH("S4", "queue keeps its position after a truncation"),
+    CLAIM_CHECKS_EPOCH("W4", "queue keeps its position after a truncation"),
 
     /** A queue reads an added partition from its start. Without it the records before the first fetch are skipped. */
-    ADDED_PARTITION_FROM_START("S4", "queue starts an added partition at its end"),
+    ADDED_PARTITION_FROM_START("W4", "queue starts an added partition at its end"),
 
     /** A dead record finishes when its copy is confirmed. Without it a failed write loses the dead letter. */
-    DEAD_UNTIL_COPIED("S5", "dead record finishes when its copy is sent"),
+    DEAD_UNTIL_COPIED("W5", "dead record finishes when its copy is sent"),
 
     /** A queue reads with markers and aborted batches hidden. Without it members get them as records. */
-    SHARE_SKIPS_ABORTED("S6", "queue delivers markers and aborted records"),
+    SHARE_SKIPS_ABORTED("W6", "queue delivers markers and aborted records"),
 
     /** A claim continues the saved delays. Without it a leader change returns delayed records at once. */
-    CLAIM_KEEPS_DELAY("S7", "leader change drops delays"),
+    CLAIM_KEEPS_DELAY("W7", "leader change drops delays"),
 
     /** The limit of unfinished records applies within a batch. Without it a queue's state has no bound. */
-    LIMIT_CUTS_BATCH("S7", "whole batch acquired beyond the limit"),
+    LIMIT_CUTS_BATCH("W7", "whole batch acquired beyond the limit"),
 
     /** A record that becomes available wakes a waiting fetch. Without it the record waits although a member is idle. */
-    RELEASE_WAKES_FETCH("S8", "released record wakes no fetch"),
+    RELEASE_WAKES_FETCH("W8", "released record wakes no fetch"),
 
     /** A follower serves consumers below its high watermark. Without it they get records that a failover removes. */
     FOLLOWER_SERVES_COMMITTED("F1", "follower serves up to its log end"),

@@ -20,7 +20,7 @@ public final class ShareEpochs {
     public record End(int epoch, long offset) {}
 
     /**
-     * The state without the offsets that a truncation has removed, since other records may have them now (S4).
+     * The state without the offsets that a truncation has removed, since other records may have them now (W4).
      *
      * @param endOf asked only for the state's epochs; empty if the log has no history
      * @param logEnd not the high watermark, which may be below {@code next} for a while after a clean election

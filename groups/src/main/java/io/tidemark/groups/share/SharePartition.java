@@ -336,7 +336,7 @@ public final class SharePartition {
         }
     }
 
-    /** An inherited lock may end only because the leader changed, which is no failure of the record (S4). */
+    /** An inherited lock may end only because the leader changed, which is no failure of the record (W4). */
     private void expire(Span span, long nowMs) {
         if (span.state().phase() == Phase.HELD) {
             fail(span, Acknowledgement.QUEUE_DELAY, nowMs);

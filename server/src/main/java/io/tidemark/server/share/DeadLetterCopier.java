@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies dead records until each copy is confirmed (S5). Share partitions take turns, a round each; a failed round is
+ * Copies dead records until each copy is confirmed (W5). Share partitions take turns, a round each; a failed round is
  * repeated for as long as its records are dead. All work runs on one loop, since it decompresses batches.
  *
  * <p>It holds one read at a time, and {@link #MAX_BYTES} of unconfirmed letters plus one round.

@@ -54,7 +54,7 @@ final class ShareLeader implements SharePort {
     @Override
     public void onClosed(Object connection) {
         for (Member member : connections.on(connection)) {
-            // A release counts as a failed delivery, and a broker's stop is not the record's fault (S4).
+            // A release counts as a failed delivery, and a broker's stop is not the record's fault (W4).
             boolean releases = !isStopping.getAsBoolean();
             inQueue(member.group(), queue -> {
                 if (queue.sessions().onClosed(member) && releases) {

@@ -44,7 +44,7 @@ final class SearchSpaces {
         return switch (rule.rule().charAt(0)) {
             case 'G' -> ofGroups(rule);
             case 'T' -> ofTransactions(rule);
-            case 'S' -> ofQueues(rule);
+            case 'W' -> ofQueues(rule);
             case 'F' -> ofReads(rule);
             case 'Q' -> PLAIN.only(NETWORK, OPERATOR).having("quota at");
             case 'R' -> ofTiers(rule);

@@ -65,14 +65,14 @@ final class CheckedPort implements SharePort {
     }
 
     private void onResult(Exchange exchange, SharePort.Result result) {
-        require(exchange.isOpen(), QueueRule.S8, "a second response", exchange);
+        require(exchange.isOpen(), QueueRule.W8, "a second response", exchange);
         exchange.responded = queue.tick();
         exchange.respondedMs = queue.nowMs();
         List<PartitionId> reported =
                 result.partitions().stream().map(SharePort.Part::partition).toList();
         boolean isWhole = result.error() != ErrorCode.NONE
                 || reported.containsAll(exchange.request.acknowledgements().keySet());
-        require(isWhole, QueueRule.S8, "no outcome of an acknowledgement", exchange);
+        require(isWhole, QueueRule.W8, "no outcome of an acknowledgement", exchange);
         for (SharePort.Part part : result.partitions()) {
             queue.note(() -> "response to " + exchange + " for " + checks.nameOf(part.partition()) + ": "
                     + part.acquired() + ", errors " + part.acknowledgeError() + " and " + part.fetchError());
@@ -94,12 +94,12 @@ final class CheckedPort implements SharePort {
         SharePort.Fetch fetch = exchange.request.fetch();
         require(
                 fetch == null ? records == 0 : (!fetch.isExact() || records <= fetch.maxRecords()),
-                QueueRule.S7,
+                QueueRule.W7,
                 "more records than it asked for",
                 exchange);
         boolean hasLastAttempt =
                 ranges.stream().anyMatch(range -> range.deliveries() >= queue.settings.deliveryLimit());
-        require(!hasLastAttempt || records == 1, QueueRule.S7, "other records beside a last attempt", exchange);
+        require(!hasLastAttempt || records == 1, QueueRule.W7, "other records beside a last attempt", exchange);
     }
 
     private void onOutcome(Exchange exchange, SharePort.Part part) {

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Checks S1 to S3 and the delays of S7 in one partition, from the requests and responses at its leaders. */
+/** Checks W1 to W3 and the delays of W7 in one partition, from the requests and responses at its leaders. */
 final class DeliveryChecks {
     private final SimQueue queue;
     private final SourceLog log;
@@ -62,7 +62,7 @@ final class DeliveryChecks {
             if (ack.isConfirmedAfter(earlier) && later.follows(ack.exchange, ack.leaderEpoch)) {
                 require(
                         !ack.is(Acknowledgement.Type.ACCEPT, Acknowledgement.Type.REJECT),
-                        QueueRule.S1,
+                        QueueRule.W1,
                         history,
                         () -> later + " follows the confirmed " + ack);
                 checkDelay(history, ack, earlier.count, later);
@@ -73,7 +73,7 @@ final class DeliveryChecks {
                 mayHaveFailed(history, earlier)
                         || history.mayHaveGot(earlier, Acknowledgement.Type.RETURN)
                         || (hasNewClaim(earlier) && !earlier.exchange.isNative()),
-                QueueRule.S3,
+                QueueRule.W3,
                 history,
                 () -> later + " comes under the lock of " + earlier);
     }
@@ -82,7 +82,7 @@ final class DeliveryChecks {
         boolean mayBeUncounted = !earlier.isSeen && history.mayHaveGot(earlier, Acknowledgement.Type.RETURN);
         require(
                 later.count > earlier.count - (mayBeUncounted ? 1 : 0),
-                QueueRule.S2,
+                QueueRule.W2,
                 history,
                 () -> later + " follows " + earlier);
     }
@@ -95,7 +95,7 @@ final class DeliveryChecks {
             queue.count(QueueCoverage.DELAYED);
             require(
                     mayHavePassed(delayMs, ack.exchange.arrivedMs),
-                    QueueRule.S7,
+                    QueueRule.W7,
                     history,
                     () -> later + " comes within " + delayMs + " ms of the " + ack);
         }
@@ -107,7 +107,7 @@ final class DeliveryChecks {
             require(
                     held.exchange.member().equals(ack.exchange.member())
                             || !isLockedThroughout(history, held, ack.exchange),
-                    QueueRule.S3,
+                    QueueRule.W3,
                     history,
                     () -> "the " + ack + " is confirmed under the lock of " + held);
         }
@@ -127,7 +127,7 @@ final class DeliveryChecks {
                                 && isLockedThroughout(history, held, refused)));
         require(
                 !holdsAll,
-                QueueRule.S3,
+                QueueRule.W3,
                 histories.get(histories.size() - 1),
                 () -> "the holder " + refused + " is refused");
     }

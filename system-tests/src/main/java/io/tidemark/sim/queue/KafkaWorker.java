@@ -75,7 +75,7 @@ final class KafkaWorker extends Worker {
                 }
                 case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS -> {}
                 default ->
-                    throw QueueRule.S8.violation("the heartbeat of worker " + plan.id() + " ends it with " + failed);
+                    throw QueueRule.W8.violation("the heartbeat of worker " + plan.id() + " ends it with " + failed);
             }
         }
         findLeaders();

@@ -87,7 +87,7 @@ final class NativeWorker extends Worker implements QueueMember.Owner {
     @Override
     public void onFailure(Reply.Failure<?> failure) {
         if (failure.error() != ErrorCode.CORRUPT_MESSAGE) {
-            throw QueueRule.S8.violation("the poll of worker " + plan.id() + " throws " + failure);
+            throw QueueRule.W8.violation("the poll of worker " + plan.id() + " throws " + failure);
         }
     }
 }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the states that the coordinator commits for one partition. Each record that a save finishes needs a cause outside the broker (S4)
- * and, if it was given up, its dead letter (S5). No save brings one back (S1), or exceeds the limit (S7).
+ * Follows the states that the coordinator commits for one partition. Each record that a save finishes needs a cause outside the broker (W4)
+ * and, if it was given up, its dead letter (W5). No save brings one back (W1), or exceeds the limit (W7).
  */
 final class ProgressChecks {
     private static final ShareState UNSET = ShareState.startingAt(ShareState.UNSET);
@@ -103,7 +103,7 @@ final class ProgressChecks {
                         .filter(ProgressChecks::isDead)
                         .toList()
                         .equals(state.runs())) {
-            throw QueueRule.S5.violation("a seek in " + log.partition + " makes " + state + " of " + stored);
+            throw QueueRule.W5.violation("a seek in " + log.partition + " makes " + state + " of " + stored);
         }
         queue.count(QueueCoverage.SEEKS);
         owedFrom = Math.max(owedFrom, state.next());
@@ -114,7 +114,7 @@ final class ProgressChecks {
     private void checkStep(ShareState before, ShareState after) {
         long unfinished = after.runs().stream().mapToLong(Run::size).sum();
         if (unfinished > queue.settings.maxUnfinished()) {
-            throw QueueRule.S7.violation(log.partition + " has " + unfinished + " unfinished records: " + after);
+            throw QueueRule.W7.violation(log.partition + " has " + unfinished + " unfinished records: " + after);
         } else if (unfinished == queue.settings.maxUnfinished()) {
             queue.count(QueueCoverage.AT_LIMIT);
         }
@@ -130,7 +130,7 @@ final class ProgressChecks {
         boolean isFinished = is == null && offset < after.next();
         if (was == null && offset < before.next()) {
             if (!isFinished && !log.excusesTruncation(offset)) {
-                throw QueueRule.S1.violation(name(offset) + " had finished, and is unfinished in " + after);
+                throw QueueRule.W1.violation(name(offset) + " had finished, and is unfinished in " + after);
             }
         } else if (isDead(was) && !isDead(is)) {
             checkLetter(offset);
@@ -149,7 +149,7 @@ final class ProgressChecks {
                 queue.count(QueueCoverage.EXHAUSTED);
             } else if (!isRemoved(offset)) {
                 // A hole in a batch is held like a record, and can reach the limit if its responses are lost.
-                throw QueueRule.S4.violation(
+                throw QueueRule.W4.violation(
                         name(offset) + (isFinished ? " finishes" : " is given up") + " after only " + history);
             }
         }
@@ -198,7 +198,7 @@ final class ProgressChecks {
         if (isCopied) {
             queue.count(QueueCoverage.DEAD_LETTERS);
         } else if (!log.excusesTruncation(offset)) {
-            throw QueueRule.S5.violation(name(offset) + " was given up, and finishes with the dead letters "
+            throw QueueRule.W5.violation(name(offset) + " was given up, and finishes with the dead letters "
                     + letters.of(log.partition, offset));
         }
     }
@@ -222,7 +222,7 @@ final class ProgressChecks {
                     .filter(record -> !log.maySkip(batch, record.offset()))
                     .findFirst()
                     .ifPresent(record -> {
-                        throw QueueRule.S4.violation(
+                        throw QueueRule.W4.violation(
                                 record.value() + " at " + name(record.offset()) + " was never delivered");
                     });
         }

@@ -99,7 +99,7 @@ final class QueueChecks {
             } else if (!queue.isHealed
                     || queue.partitions().stream().map(queue::idOf).anyMatch(id::equals)) {
                 // Only the last steps of a run delete a topic.
-                throw QueueRule.S4.violation("the state of " + partition + " is deleted");
+                throw QueueRule.W4.violation("the state of " + partition + " is deleted");
             }
         });
     }
@@ -142,7 +142,7 @@ final class QueueChecks {
                         && each.record.equals(record)
                         && each.exchange.member().equals(member))
                 .reduce((earlier, later) -> later)
-                .orElseThrow(() -> QueueRule.S2.violation(member + " gets delivery " + count + " of " + record + " in "
+                .orElseThrow(() -> QueueRule.W2.violation(member + " gets delivery " + count + " of " + record + " in "
                         + partition + " after " + history));
         sent.isSeen = true;
         return sent;
@@ -153,7 +153,7 @@ final class QueueChecks {
         OffsetHistory history = of(partition).deliveries.at(said.first());
         if (history.acksSince(0, said.type())
                 .noneMatch(ack -> ack.isConfirmed && ack.exchange.member().equals(member))) {
-            throw QueueRule.S1.violation(
+            throw QueueRule.W1.violation(
                     "only its client confirms " + said + " of " + member + " in " + partition + ": " + history);
         }
     }

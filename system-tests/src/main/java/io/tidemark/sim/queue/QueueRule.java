@@ -4,14 +4,14 @@ import io.tidemark.sim.check.Violation;
 
 /** The rules of {@code docs/rules.md}, with the names of their checks. */
 enum QueueRule {
-    S1("FinishedStays"),
-    S2("CountsRise"),
-    S3("OneHolder"),
-    S4("NothingSkipped"),
-    S5("DeadLettersKept"),
-    S6("DeliveredIsCommitted"),
-    S7("DelaysAndLimits"),
-    S8("QueuesSettle");
+    W1("FinishedStays"),
+    W2("CountsRise"),
+    W3("OneHolder"),
+    W4("NothingSkipped"),
+    W5("DeadLettersKept"),
+    W6("DeliveredIsCommitted"),
+    W7("DelaysAndLimits"),
+    W8("QueuesSettle");
 
     private final String check;
 

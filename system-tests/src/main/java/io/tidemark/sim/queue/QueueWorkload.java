@@ -23,7 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The queue of a run: sets the brokers up for it, runs its workers as planned, and checks S8 at the end. */
+/** The queue of a run: sets the brokers up for it, runs its workers as planned, and checks W8 at the end. */
 public final class QueueWorkload {
     /** It covers a response's wait for its save, an inherited lock, and a leader's next verification of its claim. */
     private static final Duration SETTLED_WITHIN = Duration.ofSeconds(40);
@@ -174,7 +174,7 @@ public final class QueueWorkload {
         long deadlineMs = queue.nowMs() + SETTLED_WITHIN.toMillis();
         while (!found.get().isEmpty()) {
             if (queue.nowMs() >= deadlineMs) {
-                throw QueueRule.S8.violation(problem + ": " + found.get());
+                throw QueueRule.W8.violation(problem + ": " + found.get());
             }
             cluster.run(POLL_INTERVAL);
         }

@@ -54,14 +54,14 @@ final class SourceLog {
         return cluster.excuses().useIf(Excuse.TRUNCATED_QUEUE, offset >= lowestLost);
     }
 
-    /** Checks S6. */
+    /** Checks W6. */
     void checkDelivered(RecordMark record) {
         boolean isDeliverable = at(record.offset()).stream()
                 .filter(batch -> batch.records().contains(record) && !isMarker(batch))
                 .anyMatch(batch ->
                         batch.transaction() == null || !queue.settings.readsCommitted() || hasOutcome(batch, true));
         if (!isDeliverable && !cluster.wasCommittedInVain(partition, record)) {
-            throw QueueRule.S6.violation("offset " + record.offset() + " of " + partition
+            throw QueueRule.W6.violation("offset " + record.offset() + " of " + partition
                     + " is delivered, but is a marker or not committed");
         }
     }

@@ -42,7 +42,7 @@ record WakeProbe(SimQueue queue, QueueChecks checks, SimHost leader) {
             var unused =
                     await(send(SECOND, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.ACCEPT))));
         } else if (isReleased && !checks.unanswered().isEmpty()) {
-            throw QueueRule.S8.violation(
+            throw QueueRule.W8.violation(
                     "a fetch goes on waiting after the release of offset " + offset + " of " + SimQueue.JOBS);
         }
     }

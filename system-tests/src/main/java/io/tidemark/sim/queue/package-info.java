@@ -1,2 +1,2 @@
-/** Queues in the simulator: their workers, and the checks of the rules S1 to S8. */
+/** Queues in the simulator: their workers, and the checks of the rules W1 to W8. */
 package io.tidemark.sim.queue;
