@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.tidemark.certificates.TestAuthority;
 import io.tidemark.kafkatests.Clients;
 import io.tidemark.kafkatests.Program;
@@ -15,6 +12,7 @@ import io.tidemark.kafkatests.mirror.Operator;
 import io.tidemark.testkit.TidemarkCluster;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -51,7 +49,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** One broker with ACLs, in this JVM. {@code App/worker} becomes {@code app-worker}, which may use one of two topics. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -61,8 +58,8 @@ final class KerberosIT {
     private static final String APP = "App/worker";
     private static final String SERVICE = "kafka/localhost";
 
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.tidemark.server");
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private final PrintStream standardError = System.err;
     private Path directory;
     private Kdc kdc;
     private Path keytab;
@@ -74,9 +71,14 @@ final class KerberosIT {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         this.directory = directory;
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.addAppender(log);
+        // This module logs through slf4j-simple, which prints each line to the current standard error.
+        System.setErr(new PrintStream(standardError, true) {
+            @Override
+            public void println(String line) {
+                log.add(line);
+                super.println(line);
+            }
+        });
         kdc = new Kdc(directory);
         keytab = kdc.createBroker();
         kdc.create("kafka.keytab", "kafka/balancer", "other/localhost");
@@ -118,7 +120,7 @@ final class KerberosIT {
 
     @AfterAll
     void stop() throws KrbException {
-        logger.detachAppender(log);
+        System.setErr(standardError);
         try {
             cluster.close();
         } finally {
@@ -406,8 +408,8 @@ final class KerberosIT {
     /** The broker limits its lines in a second, so the client may have to try again. */
     private void awaitLine(ThrowingCallable login, String text) {
         await(text).pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(() -> {
-            boolean isLogged = log.list.stream()
-                    .anyMatch(line -> line.getFormattedMessage().contains(text));
+            boolean isLogged =
+                    log.stream().anyMatch(line -> line.contains("io.tidemark.server") && line.contains(text));
             if (!isLogged) {
                 assertThatThrownBy(login).isInstanceOf(IOException.class);
             }
