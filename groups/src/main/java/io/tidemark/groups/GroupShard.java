@@ -2,20 +2,11 @@ package io.tidemark.groups;
 
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupEvent.Abandoned;
-import io.tidemark.groups.GroupEvent.CommitInTransaction;
-import io.tidemark.groups.GroupEvent.CommitOffsets;
-import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupEvent.DeleteGroups;
-import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.EndTransaction;
 import io.tidemark.groups.GroupEvent.Evict;
-import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.GroupRequest;
-import io.tidemark.groups.GroupEvent.Heartbeat;
-import io.tidemark.groups.GroupEvent.Join;
-import io.tidemark.groups.GroupEvent.Leave;
 import io.tidemark.groups.GroupEvent.ListGroups;
-import io.tidemark.groups.GroupEvent.Sync;
 import io.tidemark.groups.GroupEvent.TopicsChanged;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.RecordKey;
@@ -33,8 +24,6 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.model.internal.GroupCopy;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,7 +34,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Decides for the groups of one partition of the offsets topic. Mutable, and confined to one thread. */
 public final class GroupShard {
@@ -54,12 +42,8 @@ public final class GroupShard {
     private final PendingOffsets pendingOffsets;
     private final CopiedOffsets copies;
     private final HeldJoins heldJoins;
-    private final SortedMap<String, Group> groups = new TreeMap<>();
-    /** Those of the groups that are queues. */
-    private final SortedMap<String, ShareGroup> queues = new TreeMap<>();
-
-    /** The keys whose values cannot be decoded, by group. */
-    private final SortedMap<String, List<RecordKey>> unreadable = new TreeMap<>();
+    private final GroupTable groups;
+    private final GroupRouter router;
 
     private int orphans;
 
@@ -73,6 +57,8 @@ public final class GroupShard {
         pendingOffsets = new PendingOffsets(shard, offsets);
         copies = new CopiedOffsets(shard);
         heldJoins = new HeldJoins(shard, copies);
+        groups = new GroupTable(shard);
+        router = new GroupRouter(shard, groups, offsets, pendingOffsets, heldJoins);
     }
 
     /**
@@ -119,10 +105,10 @@ public final class GroupShard {
         for (StoredGroup each : stored.values()) {
             Group group = Group.of(each, loaded.shard);
             group.resume();
-            loaded.register(group);
+            loaded.groups.register(group);
             loaded.shard.setIdle(each, "", each.isBare());
         }
-        loaded.copies.checkAll(loaded.groups.values());
+        loaded.copies.checkAll(loaded.groups.all().values());
         return loaded;
     }
 
@@ -149,23 +135,12 @@ public final class GroupShard {
      * consumer would start again at either end of its partition.
      */
     public void refuse(SortedSet<RecordKey> keys) {
-        for (RecordKey key : keys) {
-            unreadable.computeIfAbsent(key.group(), id -> new ArrayList<>()).add(key);
-            shard.memory.charge(Footprint.ofUnreadable(key));
-        }
+        keys.forEach(groups::refuse);
     }
 
     /** The groups that are {@linkplain #refuse refused}, as a view. */
     public Set<String> unreadable() {
-        return unreadable.keySet();
-    }
-
-    /** No retry helps. Kafka's clients have no case for this code in a group's responses, so they pass it to the application. */
-    private void checkReadable(String id) {
-        Refusal.unless(
-                !unreadable.containsKey(id),
-                GroupError.POLICY_VIOLATION,
-                "a stored record of the group cannot be decoded; run the version that wrote it, or tidemark group delete");
+        return groups.unreadable();
     }
 
     /** @param heapBytesElsewhere the {@link #heapBytes} of the broker's other shards, which share one limit */
@@ -174,18 +149,18 @@ public final class GroupShard {
         shard.memory.bytesElsewhere = heapBytesElsewhere;
         if (event instanceof GroupRequest request) {
             try {
-                handle(request);
+                router.handle(request);
             } catch (Refusal refusal) {
                 shard.reply(new Reply(request.token(), refusal.response(), List.of(request.group()), false));
             }
         } else if (event instanceof ListGroups request) {
-            List<Listing> listings = groups.values().stream()
+            List<Listing> listings = groups.all().values().stream()
                     .map(g -> new Listing(g.stored.id, g.type(), g.protocolType(), g.state()))
                     .toList();
             shard.reply(new Reply(request.token(), new Listed(listings), List.of(), true));
         } else if (event instanceof DeleteGroups request) {
             SortedMap<String, Response> results = new TreeMap<>();
-            request.groups().forEach(id -> results.put(id, delete(id)));
+            request.groups().forEach(id -> results.put(id, groups.delete(id)));
             shard.reply(new Reply(request.token(), new Deleted(results), List.copyOf(request.groups()), false));
         } else if (event instanceof EndTransaction request) {
             shard.reply(new Reply(request.token(), end(request.marker()), List.of(), true));
@@ -204,7 +179,7 @@ public final class GroupShard {
             shard.topics = changed.topics();
             shard.topicsVersion++;
             if (shard.topics.links().version() != linksVersion) {
-                copies.checkAll(groups.values());
+                copies.checkAll(groups.all().values());
             }
         } else if (event instanceof Evict) {
             shard.idle.next(now.monotonicMs()).ifPresent(oldest -> evict(oldest.getKey()));
@@ -223,7 +198,7 @@ public final class GroupShard {
 
     /** A KIP-848 member's pattern. Clients send it once, so the caller reads it here to resolve it again after topics or ACLs change. */
     public ResolvedPattern pattern(String groupId, String memberId) {
-        Group group = groups.get(groupId);
+        Group group = groups.find(groupId);
         ConsumerMember member =
                 group == null ? null : group.stored.consumerMembers().get(memberId);
         return member == null ? ResolvedPattern.NONE : member.subscription().pattern();
@@ -231,7 +206,7 @@ public final class GroupShard {
 
     /** The different patterns of a group's members, without their topics. One whose viewer is unknown is left out. */
     public List<ResolvedPattern> patterns(String groupId) {
-        return findOrEmpty(groupId).stored.consumerMembers().values().stream()
+        return groups.findOrEmpty(groupId).stored.consumerMembers().values().stream()
                 .map(member -> member.subscription().pattern().unresolved())
                 .filter(pattern -> pattern.viewer() != null)
                 .distinct()
@@ -246,8 +221,8 @@ public final class GroupShard {
     /** The partitions of which a link has copied offsets, for one group or for all that have some. */
     public SortedMap<String, SortedSet<TopicPartition>> copied(String link, Optional<String> only) {
         SortedMap<String, SortedSet<TopicPartition>> copied = new TreeMap<>();
-        only.map(id -> groups.subMap(id, id + '\0'))
-                .orElse(groups)
+        only.map(id -> groups.all().subMap(id, id + '\0'))
+                .orElse(groups.all())
                 .forEach((id, group) -> copied.put(id, group.stored.copiedBy(link)));
         copied.values().removeIf(Set::isEmpty);
         return copied;
@@ -281,12 +256,12 @@ public final class GroupShard {
     }
 
     public Stream<GroupState> states() {
-        return groups.values().stream().map(Group::state);
+        return groups.all().values().stream().map(Group::state);
     }
 
     public SortedMap<String, GroupCoordinator.Summary> summaries() {
         SortedMap<String, GroupCoordinator.Summary> all = new TreeMap<>();
-        groups.forEach((id, group) -> all.put(
+        groups.all().forEach((id, group) -> all.put(
                 id,
                 new GroupCoordinator.Summary(
                         group.state(),
@@ -299,8 +274,8 @@ public final class GroupShard {
 
     /** The states of queues that have dead or delayed runs. */
     public List<ShareResponse.Unattended> unattended() {
-        return queues.values().stream()
-                .filter(queue -> !unreadable.containsKey(queue.stored.id))
+        return groups.queues().stream()
+                .filter(queue -> !groups.unreadable().contains(queue.stored.id))
                 .flatMap(queue -> queue.states.unattended().stream())
                 .toList();
     }
@@ -313,7 +288,7 @@ public final class GroupShard {
                         key.topicPartition(),
                         key.producerId(),
                         Objects.requireNonNull(
-                                        existing(key.group()).stored.pending().get(key))
+                                        groups.existing(key.group()).stored.pending().get(key))
                                 .number()))
                 .toList();
     }
@@ -322,79 +297,8 @@ public final class GroupShard {
     public SortedMap<RecordKey, Value> snapshot() {
         SortedMap<RecordKey, Value> values = new TreeMap<>(shard.transactions.ended());
         values.putAll(shard.moves.all());
-        groups.values().forEach(group -> values.putAll(group.stored.snapshot()));
+        groups.all().values().forEach(group -> values.putAll(group.stored.snapshot()));
         return values;
-    }
-
-    private void handle(GroupRequest request) {
-        if (queues.containsKey(request.group())) {
-            ShareGroup.checkProtocol(request);
-        }
-        // Tools describe a group, and list all its offsets, before they delete it. Consumers name their partitions.
-        boolean leadsToDeletion = request instanceof GroupEvent.Describe
-                || request instanceof ShareRequest.ReadStates
-                || (request instanceof FetchOffsets fetch && fetch.partitions() == null)
-                || (request instanceof GroupEvent.Validation validation && validation.change() instanceof DeleteGroups);
-        if (!leadsToDeletion) {
-            checkReadable(request.group());
-        }
-        if (request instanceof Join join) {
-            Group group = groupForJoin(join);
-            if (!heldJoins.holds(group, join)) {
-                hostOf(group).join(join);
-                register(group);
-            }
-        } else if (request instanceof Sync sync) {
-            hostOf(groups.get(sync.group())).sync(sync);
-        } else {
-            shard.reply(new Reply(request.token(), respond(request), List.of(request.group()), false));
-        }
-    }
-
-    private Response respond(GroupRequest request) {
-        String id = request.group();
-        if (request instanceof Heartbeat heartbeat) {
-            return classicHeartbeat(heartbeat);
-        } else if (request instanceof Leave leave) {
-            Group group = findOrEmpty(id);
-            return group instanceof ConsumerGroup consumers
-                    ? consumers.leave(leave)
-                    : ((ClassicGroup) group).leave(leave);
-        } else if (request instanceof ConsumerHeartbeat heartbeat) {
-            return consumerHeartbeat(heartbeat);
-        } else if (request instanceof CommitOffsets commit) {
-            Group group = commit.epoch() < 0 ? findOrCreate(id) : existing(id);
-            heldJoins.onCommit(group, commit);
-            return update(group, () -> offsets.commit(group, commit));
-        } else if (request instanceof CommitInTransaction commit) {
-            Group group = commit.commit().epoch() < 0 ? findOrCreate(id) : existing(id);
-            heldJoins.onCommit(group, commit.commit());
-            return update(group, () -> pendingOffsets.commit(group, commit));
-        } else if (request instanceof FetchOffsets fetch) {
-            return offsets.fetch(findOrEmpty(id), fetch);
-        } else if (request instanceof DeleteOffsets delete) {
-            Group group = existing(id);
-            return update(group, () -> offsets.delete(group, delete));
-        } else if (request instanceof ShareRequest share) {
-            return respondAsQueue(share);
-        }
-        return request instanceof GroupEvent.Validation validation
-                ? validate(validation)
-                : existing(id).describe();
-    }
-
-    private Response respondAsQueue(ShareRequest request) {
-        Group group = findOrEmpty(request.group());
-        if (!(group instanceof ShareGroup) && ShareGroup.isCreatedBy(request)) {
-            checkNamed(request.group());
-            ShareGroup.checkUnused(group.stored);
-            group = ShareGroup.create(findOrCreate(request.group()));
-        }
-        if (!(group instanceof ShareGroup queue)) {
-            return ShareGroup.respondWithout(group.stored, request);
-        }
-        heldJoins.check(queue, request);
-        return shard.validateOnly ? queue.respond(request) : update(queue, () -> queue.respond(request));
     }
 
     private static Response unlessRefused(Supplier<Response> request) {
@@ -406,10 +310,10 @@ public final class GroupShard {
     }
 
     private Response copy(GroupCopy copy) {
-        checkReadable(copy.group());
-        Group group = findOrCreate(copy.group());
+        groups.checkReadable(copy.group());
+        Group group = groups.findOrCreate(copy.group());
         GroupCopy.Result result = copies.copy(group, copy);
-        register(group.stored.isQueue() && !(group instanceof ShareGroup) ? Group.of(group.stored, shard) : group);
+        groups.register(group.stored.isQueue() && !(group instanceof ShareGroup) ? Group.of(group.stored, shard) : group);
         if (copy.intent() != GroupCopy.Intent.FOLLOW && result instanceof GroupCopy.Stored) {
             heldJoins.release(copy.group());
         }
@@ -417,167 +321,40 @@ public final class GroupShard {
     }
 
     private Response forget(GroupEvent.ForgetOffsets request) {
-        List<Group> all = List.copyOf(groups.values());
+        List<Group> all = List.copyOf(groups.all().values());
         Response response = new Response.Forgotten(copies.forget(all, request));
-        all.forEach(this::register);
+        all.forEach(groups::register);
         return response;
     }
 
     private Response end(TxnMarker marker) {
         pendingOffsets.fence(marker);
         for (RecordKey key : shard.transactions.pendingOf(marker.producer().id())) {
-            Group group = existing(key.group());
+            Group group = groups.existing(key.group());
             if (!pendingOffsets.resolve(group.stored, key, marker)) {
                 return new Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "the transaction's offsets need another write");
             }
-            register(group);
+            groups.register(group);
         }
         return new Done();
     }
 
-    private Response validate(GroupEvent.Validation request) {
-        shard.validateOnly = true;
-        try {
-            return request.change() instanceof GroupRequest change ? respond(change) : delete(request.group());
-        } finally {
-            shard.validateOnly = false;
-        }
-    }
-
-    private Group groupForJoin(Join request) {
-        checkNamed(request.group());
-        Group group =
-                request.member().memberId().isEmpty() ? findOrCreate(request.group()) : findOrEmpty(request.group());
-        return group instanceof ClassicGroup || !group.isEmpty() ? group : new ClassicGroup(group.stored, shard);
-    }
-
-    private static ClassicHost hostOf(@Nullable Group group) {
-        if (group instanceof ClassicGroup classic) {
-            return classic;
-        } else if (group instanceof ConsumerGroup consumers) {
-            return consumers.guests;
-        }
-        throw Refusal.unknownMember();
-    }
-
-    /** However the last member of KIP-848 went, a guest's heartbeat follows, so only that converts a group back. */
-    private Response classicHeartbeat(Heartbeat request) {
-        Group group = groups.get(request.group());
-        Response response = hostOf(group).heartbeat(request);
-        Optional<ClassicGroup> converted =
-                group instanceof ConsumerGroup consumers ? Conversion.back(consumers) : Optional.empty();
-        converted.ifPresent(this::register);
-        return converted.isPresent() ? ClassicHost.REJOIN : response;
-    }
-
-    private Response consumerHeartbeat(ConsumerHeartbeat request) {
-        checkNamed(request.group());
-        boolean joins = request.epoch() == ConsumerHeartbeat.JOIN;
-        Group group = joins ? findOrCreate(request.group()) : findOrEmpty(request.group());
-        heldJoins.check(group, request);
-        ConsumerGroup next = group instanceof ConsumerGroup same ? same : new ConsumerGroup(group.stored, shard);
-        Supplier<Response> heartbeat = () -> update(next, () -> next.heartbeat(request));
-        return joins && group instanceof ClassicGroup && !group.isEmpty()
-                ? shard.writeFor(group.stored, Conversion.forward(group), heartbeat)
-                : heartbeat.get();
-    }
-
-    /** Offsets may be stored under the empty group id, as in Kafka, but nobody may join it. */
-    private static void checkNamed(String id) {
-        Refusal.unless(!id.isEmpty(), GroupError.INVALID_GROUP_ID, "the group id is empty");
-    }
-
     private ClassicGroup classic(String id) {
-        if (groups.get(id) instanceof ClassicGroup group) {
+        if (groups.find(id) instanceof ClassicGroup group) {
             return group;
         }
         throw Refusal.unknownMember();
     }
 
-    private Group existing(String id) {
-        Group group = unreadable.containsKey(id) ? findOrEmpty(id) : groups.get(id);
-        if (group == null) {
-            throw new Refusal(GroupError.GROUP_ID_NOT_FOUND, "the group does not exist");
-        }
-        return group;
-    }
-
-    private Group findOrEmpty(String id) {
-        Group group = groups.get(id);
-        return group != null ? group : new ClassicGroup(new StoredGroup(id), shard);
-    }
-
-    private Group findOrCreate(String id) {
-        Group group = findOrEmpty(id);
-        if (!groups.containsKey(id)) {
-            Refusal.unless(
-                    id.length() <= GroupSettings.MAX_ID_LENGTH,
-                    GroupError.INVALID_GROUP_ID,
-                    "the group id is longer than " + GroupSettings.MAX_ID_LENGTH + " characters");
-            shard.memory.checkNewGroup(group.stored);
-        }
-        return group;
-    }
-
-    private Response update(Group group, Supplier<Response> change) {
-        Response response = change.get();
-        register(group);
-        return response;
-    }
-
-    /**
-     * Keeps a group registered exactly as long as it has stored state. Not called after a refusal, so a refused request
-     * creates and converts nothing.
-     */
-    private void register(Group group) {
-        String id = group.stored.id;
-        Group next = group.stored.exists() ? group : null;
-        Group old = next == null ? groups.remove(id) : groups.put(id, next);
-        queues.compute(id, (same, known) -> next instanceof ShareGroup queue ? queue : null);
-        if (old != null && !old.equals(next)) {
-            old.discard();
-        }
-        if (old != null && next == null) {
-            shard.memory.charge(group.stored, -Footprint.ofGroup(id));
-            group.cancel(Timers.Kind.RETENTION, "");
-        } else if (old == null && next != null) {
-            shard.memory.charge(group.stored, Footprint.ofGroup(id));
-            group.schedule(Timers.Kind.RETENTION, "", shard.settings.retentionCheckMs());
-        }
-    }
-
-    private Response delete(String id) {
-        try {
-            Group group = existing(id);
-            Refusal.unless(group.isEmpty(), GroupError.NON_EMPTY_GROUP, "the group has members");
-            List<RecordKey> keys = new ArrayList<>(group.stored.snapshot().keySet());
-            // Delete the head last: if a failover leaves offsets behind, it records since when they have been unused.
-            Collections.reverse(keys);
-            shard.delete(group.stored, keys);
-            register(group);
-            if (!shard.validateOnly && unreadable.containsKey(id)) {
-                unreadable.remove(id).forEach(this::deleteUnreadable);
-            }
-            return new Done();
-        } catch (Refusal refusal) {
-            return refusal.response();
-        }
-    }
-
-    private void deleteUnreadable(RecordKey key) {
-        shard.deleteUnloaded(key);
-        shard.memory.charge(-Footprint.ofUnreadable(key));
-    }
-
     private void evict(IdleEntries.Key key) {
         if (key.memberId().isEmpty()) {
             // The deletion is refused if the group has classic members that are not stored yet.
-            shard.setIdle(existing(key.group()).stored, "", false);
-            if (!unreadable.containsKey(key.group())) {
-                delete(key.group());
+            shard.setIdle(groups.existing(key.group()).stored, "", false);
+            if (!groups.unreadable().contains(key.group())) {
+                groups.delete(key.group());
             }
         } else {
-            hostOf(groups.get(key.group())).dropPending(key.memberId());
+            GroupRouter.hostOf(groups.find(key.group())).dropPending(key.memberId());
         }
     }
 
@@ -588,11 +365,11 @@ public final class GroupShard {
             if (timer == null) {
                 return;
             }
-            Group group = groups.get(timer.group());
+            Group group = groups.find(timer.group());
             if (timer.kind() == Timers.Kind.ENDED_TRANSACTION) {
                 pendingOffsets.expire(timer);
             } else if (timer.kind() == Timers.Kind.COPIES) {
-                copies.onTimer(findOrEmpty(timer.group()).stored);
+                copies.onTimer(groups.findOrEmpty(timer.group()).stored);
                 if (shard.hasRecords()) {
                     heldJoins.release(timer.group());
                 }
@@ -602,7 +379,7 @@ public final class GroupShard {
                 group.deleteUnusedLists();
                 group.schedule(
                         Timers.Kind.RETENTION, "", offsets.expire(group) ? shard.settings.retentionCheckMs() : 0);
-                register(group);
+                groups.register(group);
             } else if (group != null) {
                 group.onTimer(timer);
             }
