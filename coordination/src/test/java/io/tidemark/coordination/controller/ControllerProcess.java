@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 abstract class ControllerProcess implements ControllerLoop.Listener, BrokerCommands {
     final ManualEventLoops loops;
     final ManualZkSession session;
+    final ControllerPorts ports;
     final ControllerLoop controller;
     final List<Push.Request> pushed = new ArrayList<>();
     final List<Integer> terms = new ArrayList<>();
@@ -42,10 +43,8 @@ abstract class ControllerProcess implements ControllerLoop.Listener, BrokerComma
         session = ensemble.client(loop);
         ClusterSettings settings = new ClusterSettings(
                 Duration.ofSeconds(6), Duration.ofSeconds(1), 10_000, new TopicDefaults(1, 1, 1, false));
-        controller = new ControllerLoop(
-                new ControllerPorts(id, address(id), loop, scheduler.clock(), session, this, "cluster", detection),
-                settings,
-                this);
+        ports = new ControllerPorts(id, address(id), loop, scheduler.clock(), session, this, "cluster", detection);
+        controller = new ControllerLoop(ports, settings, this);
     }
 
     static Endpoint address(int id) {
