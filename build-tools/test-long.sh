@@ -18,6 +18,7 @@ mutations build-tools/draw-mutations
 chaos-random chaos_run --random
 chaos-each-nemesis chaos_run --scenario each-nemesis
 chaos-groups chaos_run --random --groups
+chaos-queues chaos_run --random --queues --rate 100 --zookeepers 1
 chaos-transactions chaos_run --random --transactions --client kafka
 chaos-other-clients chaos_run --random --other-clients
 chaos-tiering chaos_run --random --tiering --transactions

@@ -15,6 +15,7 @@ import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
@@ -106,6 +107,7 @@ public final class RunCheck {
         Map<String, Long> sendfile = checkSendfile(totals);
         Map<String, Long> security = checkSecurity();
         Map<String, Long> versions = checkVersions();
+        Map<String, Long> queue = run.workload().queues() ? checkQueue() : Map.of();
         return new RunVerdict(
                 outcome(),
                 shortfalls,
@@ -121,7 +123,8 @@ public final class RunCheck {
                 mirror,
                 sendfile,
                 security,
-                versions);
+                versions,
+                queue);
     }
 
     private Totals totals(long comparedBatches, long recoveryMs) {
@@ -297,6 +300,17 @@ public final class RunCheck {
             totals.add(result.totals());
         }
         return totals;
+    }
+
+    private Map<String, Long> checkQueue() {
+        QueueCheck.Result result = QueueCheck.check(
+                folder.queueEvents(),
+                folder.groupEvents(),
+                GroupLogs.of(history, run.workload().partitions()),
+                history.notes(Recording.COORDINATOR_FAULT + QueuePlan.NAME).count());
+        findings.addAll(result.findings());
+        shortfalls.addAll(result.shortfalls());
+        return result.counts();
     }
 
     private List<Finding> gravestFirst() {

@@ -24,6 +24,7 @@ import java.util.Objects;
  * @param sendfile how much brokers sent from files; none in a run without Kafka's clients
  * @param security what was encrypted and refused; none in a run in plaintext
  * @param versions what each version did; none in a run with one
+ * @param queue what happened to its records and members; none in a run without one
  */
 public record RunVerdict(
         Outcome outcome,
@@ -40,7 +41,8 @@ public record RunVerdict(
         Map<String, Long> mirror,
         Map<String, Long> sendfile,
         Map<String, Long> security,
-        Map<String, Long> versions) {
+        Map<String, Long> versions,
+        Map<String, Long> queue) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
@@ -57,6 +59,7 @@ public record RunVerdict(
         sendfile = Map.copyOf(Objects.requireNonNullElse(sendfile, Map.of()));
         security = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(security, Map.of())));
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(versions, Map.of())));
+        queue = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(queue, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -107,6 +110,7 @@ public record RunVerdict(
                 totals.leaderChanges(),
                 Outage.text(totals.recoveryMs())));
         groups.forEach(group -> lines.add("  " + group.summary()));
+        addCounts(lines, "queue", queue);
         addCounts(lines, "transactions", transactions);
         addCounts(lines, "racks", racks);
         addCounts(lines, "quotas", quotas);

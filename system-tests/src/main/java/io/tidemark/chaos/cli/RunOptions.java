@@ -76,6 +76,9 @@ final class RunOptions {
     @Option(names = "--groups", description = "Add two consumer groups whose members come, go, pause and die.")
     private boolean groups;
 
+    @Option(names = "--queues", description = "Add a queue whose members accept, release, reject, pause and die.")
+    private boolean queues;
+
     @Option(names = "--transactions", description = "Add transactional producers and read_committed consumers.")
     private boolean transactions;
 
@@ -130,6 +133,7 @@ final class RunOptions {
         require(duration == null || scenario.isMix(), scenario + " has a fixed duration: omit --duration");
         require(nemeses.isEmpty() || !scenario.nemeses().isEmpty(), scenario + " has its own faults: omit --nemeses");
         require(!groups || scenario.isMix(), "--groups needs a random mix, not " + scenario);
+        require(!queues || scenario.isMix(), "--queues needs a random mix, not " + scenario);
         require(!transactions || scenario.isMix(), "--transactions needs a random mix, not " + scenario);
         require(!otherClients || scenario.isMix(), "--other-clients needs a random mix, not " + scenario);
         require(!quotas || scenario.isMix(), "--quotas needs a random mix, not " + scenario);
@@ -157,6 +161,7 @@ final class RunOptions {
         schedule = tiering && nemeses.isEmpty() ? schedule.withStoreFaults() : schedule;
         schedule = mirror ? schedule.withMirror(chosenNemeses()) : schedule;
         schedule = groups ? schedule.withGroups() : schedule;
+        schedule = queues ? schedule.withQueues() : schedule;
         return autopilot ? withAutopilot(schedule) : schedule;
     }
 

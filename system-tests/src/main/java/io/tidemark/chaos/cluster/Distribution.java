@@ -1,8 +1,11 @@
 package io.tidemark.chaos.cluster;
 
+import io.tidemark.model.StorageFormat;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +21,30 @@ public record Distribution(Path home) {
         if (!Files.isRegularFile(home.resolve("bin/tidemark-server"))) {
             throw new IllegalArgumentException(
                     home + " is not an unpacked distribution: it has no bin/tidemark-server");
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} if a cluster that it creates cannot have queues. */
+    public void requireQueues() {
+        int format = storageFormat();
+        if (format < StorageFormat.QUEUES) {
+            throw new IllegalArgumentException("--queues needs storage format " + StorageFormat.QUEUES + ", and " + home
+                    + " supports only " + format);
+        }
+    }
+
+    /** The highest that it supports. Only its classes tell, short of starting a cluster. */
+    private int storageFormat() {
+        File[] jars = home.resolve("lib").toFile().listFiles((lib, name) -> name.startsWith("tidemark-proto-"));
+        if (jars == null || jars.length == 0) {
+            throw new IllegalArgumentException(home + " is not an unpacked distribution: it has no lib/tidemark-proto-*");
+        }
+        try (URLClassLoader own = new URLClassLoader(new URL[] {jars[0].toURI().toURL()}, null)) {
+            return own.loadClass(StorageFormat.class.getName()).getField("LATEST").getInt(null);
+        } catch (ReflectiveOperationException fromBeforeFormats) {
+            return StorageFormat.FIRST;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + jars[0], e);
         }
     }
 

@@ -1,11 +1,7 @@
 package io.tidemark.chaos.model;
 
 import io.tidemark.runtime.Clock;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 
@@ -30,6 +26,15 @@ public record GroupJournal(Path file, String group, Clock clock, long startNanos
         add(member, GroupEvent.EventType.DELIVERED, Map.of(), records, "");
     }
 
+    /** Runs a member's call, and records its exception as an error. */
+    public void recordFailureOf(String member, Runnable call) {
+        try {
+            call.run();
+        } catch (RuntimeException e) {
+            add(member, GroupEvent.EventType.ERROR, e + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
+        }
+    }
+
     private synchronized void add(
             String member,
             GroupEvent.EventType type,
@@ -38,12 +43,6 @@ public record GroupJournal(Path file, String group, Clock clock, long startNanos
             String detail) {
         GroupEvent event =
                 new GroupEvent(clock.monotonicNs() - startNanos, group, member, type, offsets, records, detail);
-        try {
-            Files.createDirectories(file.getParent());
-            Files.writeString(
-                    file, RunFolder.JSON.toJson(event) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + file, e);
-        }
+        RunFolder.append(file, event);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A consumer group of a run with {@code --groups}.
+ * A consumer group of a run with {@code --groups}, or the queue of one with {@code --queues}.
  *
  * @param members one that ends is replaced by one of its kind
  */
@@ -44,7 +44,8 @@ public record GroupPlan(String name, List<MemberKind> members) {
     public enum MemberKind {
         NATIVE,
         KAFKA_CONSUMER,
-        KAFKA_CLASSIC
+        KAFKA_CLASSIC,
+        KAFKA_SHARE
     }
 
     /** Whether that host is the group's coordinator in this view. */

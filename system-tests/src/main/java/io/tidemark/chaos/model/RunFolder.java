@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,6 +42,7 @@ public record RunFolder(Path root) {
     static final String ATTEMPTS = "attempts.jsonl";
     static final String HEALTH = "health.jsonl";
     private static final String GROUPS = "groups";
+    private static final String QUEUE = "queue";
 
     /** The faults that were planned. */
     public Path schedule() {
@@ -93,20 +95,34 @@ public record RunFolder(Path root) {
 
     /** Reads the events of all groups, in the order of time. */
     public List<GroupEvent> groupEvents() {
-        List<GroupEvent> events = new ArrayList<>();
+        return journals(GROUPS, GroupEvent.class, GroupEvent::timeNanos);
+    }
+
+    /** What one member of the queue did with its records, or the dead letters that the harness read. */
+    public Path queueJournal(String writer) {
+        return root.resolve(QUEUE).resolve(writer + ".jsonl");
+    }
+
+    /** Reads the events of the queue's records, in the order of time. */
+    public List<QueueEvent> queueEvents() {
+        return journals(QUEUE, QueueEvent.class, QueueEvent::timeNanos);
+    }
+
+    private <T> List<T> journals(String directory, Class<T> type, ToLongFunction<T> time) {
+        List<T> events = new ArrayList<>();
         for (File file :
-                Objects.requireNonNullElse(root.resolve(GROUPS).toFile().listFiles(), new File[0])) {
+                Objects.requireNonNullElse(root.resolve(directory).toFile().listFiles(), new File[0])) {
             try {
                 String text = Files.readString(file.toPath());
                 // A kill may have torn the last line; the member did not act on it.
                 text.substring(0, text.lastIndexOf('\n') + 1)
                         .lines()
-                        .forEach(line -> events.add(parse(line, GroupEvent.class, file.toString())));
+                        .forEach(line -> events.add(parse(line, type, file.toString())));
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read " + file, e);
             }
         }
-        events.sort(Comparator.comparingLong(GroupEvent::timeNanos));
+        events.sort(Comparator.comparingLong(time));
         return events;
     }
 
@@ -218,6 +234,16 @@ public record RunFolder(Path root) {
         try {
             Files.writeString(
                     file, JSON.newBuilder().setPrettyPrinting().create().toJson(value) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
+        }
+    }
+
+    /** Adds one value as a line, without a buffer. */
+    static void append(Path file, Object value) {
+        try {
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, JSON.toJson(value) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }

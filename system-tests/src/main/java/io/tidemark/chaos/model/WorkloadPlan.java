@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param groups whether consumer groups read the topics too
  * @param transactions whether the clients of {@link TxnPlan} run too
  * @param otherClients whether the clients of each {@link Library} run too
+ * @param queues whether the queue of {@link QueuePlan} reads the topics too
  */
 public record WorkloadPlan(
         int brokers,
@@ -29,7 +30,8 @@ public record WorkloadPlan(
         ClientKind client,
         boolean groups,
         boolean transactions,
-        boolean otherClients) {
+        boolean otherClients,
+        boolean queues) {
     /** The topic that keeps every record. */
     public static final String EVENTS = "chaos-events";
 
@@ -74,7 +76,7 @@ public record WorkloadPlan(
                 client,
                 false,
                 false,
-                false);
+                false, false);
     }
 
     /** The topics that are written to. */
@@ -94,6 +96,18 @@ public record WorkloadPlan(
         return groups ? GroupPlan.ALL : List.of();
     }
 
+    /** The consumer groups and the queue, as far as the run has them. */
+    public List<GroupPlan> allGroups() {
+        return Stream.concat(groupPlans().stream(), queues ? Stream.of(QueuePlan.GROUP) : Stream.empty())
+                .toList();
+    }
+
+    /** The same with or without the queue. */
+    public WorkloadPlan withQueues(boolean other) {
+        return new WorkloadPlan(
+                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, transactions, otherClients, other);
+    }
+
     /** The same with or without consumer groups. */
     public WorkloadPlan withGroups(boolean other) {
         return new WorkloadPlan(
@@ -105,47 +119,47 @@ public record WorkloadPlan(
                 client,
                 other,
                 transactions,
-                otherClients);
+                otherClients, queues);
     }
 
     /** The same with or without transactional clients. */
     public WorkloadPlan withTransactions(boolean other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, other, otherClients);
+                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, other, otherClients, queues);
     }
 
     /** The same with or without the clients of other libraries. */
     public WorkloadPlan withOtherClients(boolean other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, transactions, other);
+                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, transactions, other, queues);
     }
 
     /** Whether some client is Kafka's, so that the brokers need a listener for it. */
     public boolean usesKafka() {
-        return groups || transactions || otherClients || client == ClientKind.KAFKA;
+        return groups || queues || transactions || otherClients || client == ClientKind.KAFKA;
     }
 
     /** The same at another number of records per second. */
     public WorkloadPlan withRate(int other) {
         return new WorkloadPlan(
-                brokers, other, producers, consumers, topicConfigs, client, groups, transactions, otherClients);
+                brokers, other, producers, consumers, topicConfigs, client, groups, transactions, otherClients, queues);
     }
 
     /** The same with other producers. */
     public WorkloadPlan withProducers(List<ProducerKind> other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, other, consumers, topicConfigs, client, groups, transactions, otherClients);
+                brokers, recordsPerSecond, other, consumers, topicConfigs, client, groups, transactions, otherClients, queues);
     }
 
     /** The same with other consumers. */
     public WorkloadPlan withConsumers(Consumers other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, other, topicConfigs, client, groups, transactions, otherClients);
+                brokers, recordsPerSecond, producers, other, topicConfigs, client, groups, transactions, otherClients, queues);
     }
 
     /** The same with other topic settings. */
     public WorkloadPlan withTopicConfigs(Map<String, String> other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, other, client, groups, transactions, otherClients);
+                brokers, recordsPerSecond, producers, consumers, other, client, groups, transactions, otherClients, queues);
     }
 }

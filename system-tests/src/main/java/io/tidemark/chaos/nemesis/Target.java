@@ -31,11 +31,12 @@ public enum Target {
     /** All followers of the round's partition. */
     FOLLOWERS,
     CONTROLLER,
-    /** The coordinator of one of the consumer groups. */
+    /** The coordinator of one of the run's groups. */
     COORDINATOR;
 
     /** Those of the candidates that it means in this view. Where nobody has the role, any one stands in. */
-    public List<Host> resolve(List<Host> candidates, Metadata view, TopicPartition partition, Random random) {
+    public List<Host> resolve(
+            List<Host> candidates, Metadata view, TopicPartition partition, List<GroupPlan> groups, Random random) {
         List<Host> hosts = new ArrayList<>(candidates);
         Collections.shuffle(hosts, random);
         Metadata.Partition state = view.partition(partition);
@@ -62,7 +63,7 @@ public enum Target {
             case CONTROLLER -> hosts.stream().filter(host -> host.id() == view.controllerId());
             case COORDINATOR ->
                 hosts.stream()
-                        .filter(host -> GroupPlan.ALL.stream().anyMatch(group -> group.isCoordinator(host, view)))
+                        .filter(host -> groups.stream().anyMatch(group -> group.isCoordinator(host, view)))
                         .limit(1);
         };
         List<Host> found = meant.sorted(Comparator.comparingInt(Host::id)).toList();

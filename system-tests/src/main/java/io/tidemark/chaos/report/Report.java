@@ -134,6 +134,9 @@ public final class Report {
         for (GroupTotals group : verdict.groups()) {
             counts("Consumer group " + group.group(), group.counts());
         }
+        if (!verdict.queue().isEmpty()) {
+            counts("Queue", verdict.queue());
+        }
         if (!verdict.transactions().isEmpty()) {
             counts("Transactions", verdict.transactions());
         }

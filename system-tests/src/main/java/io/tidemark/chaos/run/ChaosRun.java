@@ -19,6 +19,8 @@ import io.tidemark.chaos.security.Outsiders;
 import io.tidemark.chaos.store.StoreFiles;
 import io.tidemark.chaos.workload.DefaultClients;
 import io.tidemark.chaos.workload.GroupWorkload;
+import io.tidemark.chaos.workload.MemberLauncher;
+import io.tidemark.chaos.workload.QueueWorkload;
 import io.tidemark.chaos.workload.TrimWorkload;
 import io.tidemark.chaos.workload.TxnWorkload;
 import io.tidemark.chaos.workload.Workload;
@@ -71,9 +73,7 @@ public final class ChaosRun {
         if (Files.exists(folder.root()) && (present == null || present.length > 0)) {
             throw new IllegalArgumentException(folder.root() + " is not an empty directory: each run needs its own");
         }
-        new Distribution(home).require();
-        Optional.ofNullable(schedule.cluster().beside())
-                .ifPresent(second -> new Distribution(Path.of(second)).require());
+        requireDistributions(schedule, home);
         schedule.cluster().requireRights(System.getProperty("user.name"));
         Workload.requireLibrary(schedule.info());
         if (schedule.otherClients()) {
@@ -95,7 +95,7 @@ public final class ChaosRun {
             RunFolder.write(folder.schedule(), schedule);
             ChaosRun run = new ChaosRun(schedule, cluster, mirror, recording, progress);
             run.setUp(tier, outsiders);
-            run.torture(new Distribution(home), installed);
+            run.torture(new MemberLauncher(folder, new Distribution(home), testbed.journal(), cluster::bootstrap), installed);
             if (schedule.cluster().hasStore()) {
                 run.say("waiting for uploads and sweeps, and verifying the tier");
                 tier.finish();
@@ -106,6 +106,18 @@ public final class ChaosRun {
             run.say("stopping the brokers");
             cluster.brokers().forEach(broker -> cluster.server(broker).stop());
             Expectations.unmet(schedule.scenario(), folder).forEach(recording::expectationFailed);
+        }
+    }
+
+    private static void requireDistributions(Schedule schedule, Path home) {
+        new Distribution(home).require();
+        String beside = schedule.cluster().beside();
+        if (beside != null) {
+            Distribution second = new Distribution(Path.of(beside));
+            second.require();
+            if (schedule.queues()) {
+                second.requireQueues();
+            }
         }
     }
 
@@ -131,6 +143,9 @@ public final class ChaosRun {
                 AutopilotWatch.turnOn(admin);
             }
             Workload.createTopics(admin, recording.info());
+            if (schedule.queues()) {
+                QueueWorkload.configure(admin);
+            }
             if (schedule.scenario().isMix()) {
                 DefaultClients.createTopic(admin, schedule.cluster().brokers());
             }
@@ -144,21 +159,22 @@ public final class ChaosRun {
         }
     }
 
-    private void torture(Distribution distribution, Installations installed) {
+    private void torture(MemberLauncher launcher, Installations installed) {
         say("starting the workload");
         try (Observer observer = observe(cluster, recording);
                 HealthWatch health = watchHealth();
                 DefaultClients defaults = new DefaultClients(recording, cluster.bootstrap(ClientKind.NATIVE));
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
-                GroupWorkload groups = new GroupWorkload(
-                        recording, distribution, cluster.testbed().journal(), cluster::bootstrap);
+                GroupWorkload groups = new GroupWorkload(recording, launcher);
+                QueueWorkload queue = new QueueWorkload(recording, launcher);
                 TxnWorkload transactions = new TxnWorkload(recording);
                 OtherClients others = new OtherClients(recording);
                 QuotaOperator quotas = new QuotaOperator(cluster, recording);
                 TrimWorkload trims = new TrimWorkload(recording, cluster.bootstrap(ClientKind.NATIVE))) {
             startBeside(installed, others, defaults);
             groups.start();
+            queue.start();
             if (schedule.transactions()) {
                 transactions.start(cluster.bootstrap(ClientKind.KAFKA));
             }
@@ -168,6 +184,7 @@ public final class ChaosRun {
             trims.start();
             play(workload, observer);
             groups.calmDown();
+            queue.calmDown();
             recording.healed();
             defaults.faultsEnded();
             say("all faults are healed; waiting for the replicas");
@@ -183,7 +200,7 @@ public final class ChaosRun {
             }
             say("reading every partition from its beginning");
             trims.drain();
-            workload.drain(() -> drain(observer, groups, transactions, others));
+            workload.drain(() -> drain(observer, groups, queue, transactions, others));
             observer.sampleMetrics();
             observer.awaitLevel();
         }
@@ -226,10 +243,14 @@ public final class ChaosRun {
         }
     }
 
-    private void drain(Observer observer, GroupWorkload groups, TxnWorkload transactions, OtherClients others) {
+    private void drain(Observer observer, GroupWorkload groups, QueueWorkload queue, TxnWorkload transactions, OtherClients others) {
         if (schedule.groups()) {
             observer.awaitLevel();
             groups.drain();
+        }
+        if (schedule.queues()) {
+            observer.awaitLevel();
+            queue.drain();
         }
         if (schedule.transactions()) {
             transactions.drain();

@@ -145,7 +145,7 @@ final class SchedulePlayer {
             for (Fault fault : round.faults()) {
                 if (fault.fromMs() == momentMs) {
                     List<Host> hosts =
-                            fault.target().resolve(cluster.hosts(fault.nemesis().role()), view, partition, random);
+                            fault.target().resolve(cluster.hosts(fault.nemesis().role()), view, partition, groups(), random);
                     Strike strike =
                             new Strike(cluster, workload, recording, hosts, partition, new Random(random.nextLong()));
                     strike(fault, strike).ifPresent(struck -> {
@@ -157,8 +157,12 @@ final class SchedulePlayer {
         }
     }
 
+    private List<GroupPlan> groups() {
+        return recording.info().workload().allGroups();
+    }
+
     private void noteCoordinators(Struck struck, Metadata view) {
-        for (GroupPlan group : recording.info().workload().groupPlans()) {
+        for (GroupPlan group : groups()) {
             if (struck.fault().nemesis() != Nemesis.LEADER_TRANSFER
                     && struck.hosts().stream().anyMatch(host -> group.isCoordinator(host, view))) {
                 recording.history().note(Recording.COORDINATOR_FAULT + group.name(), List.of());
@@ -170,7 +174,7 @@ final class SchedulePlayer {
     private void await(Condition condition, TopicPartition partition, Metadata atBeginning) {
         List<TopicPartition> partitions = recording.info().workload().partitions();
         Host leader = Target.LEADER
-                .resolve(cluster.brokers(), atBeginning, partition, new Random(0))
+                .resolve(cluster.brokers(), atBeginning, partition, groups(), new Random(0))
                 .get(0);
         Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
         boolean held = observer.awaitSamples(

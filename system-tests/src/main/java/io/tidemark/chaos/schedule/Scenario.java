@@ -99,6 +99,7 @@ public enum Scenario {
                 false,
                 false,
                 false,
+                false,
                 null);
     }
 

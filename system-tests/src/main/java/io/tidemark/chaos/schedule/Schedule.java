@@ -7,6 +7,7 @@ import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.Throttled;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactions whether transactional clients run too
  * @param otherClients whether the clients of other libraries run too
  * @param quotas whether byte quotas are set and changed meanwhile
+ * @param queues whether a queue reads the topics too
  * @param mirrorRounds those of a second cluster that mirrors the first, played at the same time; null without one
  */
 public record Schedule(
@@ -45,6 +47,7 @@ public record Schedule(
         boolean transactions,
         boolean otherClients,
         boolean quotas,
+        boolean queues,
         @Nullable List<Round> mirrorRounds) {
     /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
@@ -64,9 +67,9 @@ public record Schedule(
             throw new IllegalArgumentException("faults of a link need --mirror");
         }
         if (mirrorRounds != null) {
-            if (client == ClientKind.KAFKA || groups || transactions || otherClients || quotas || cluster.hasStore()) {
+            if (client == ClientKind.KAFKA || groups || queues || transactions || otherClients || quotas || cluster.hasStore()) {
                 throw new IllegalArgumentException(
-                        "--mirror excludes --client kafka, --groups, --transactions, --other-clients, --quotas and --tiering");
+                        "--mirror excludes --client kafka, --groups, --queues, --transactions, --other-clients, --quotas and --tiering");
             }
             if (cluster.network() != ClusterPlan.NetworkKind.PROXY) {
                 throw new IllegalArgumentException("--mirror needs --network proxy");
@@ -91,6 +94,7 @@ public record Schedule(
                 transactions,
                 otherClients,
                 quotas,
+                queues,
                 mirrorRounds);
     }
 
@@ -108,6 +112,25 @@ public record Schedule(
                 transactions,
                 otherClients,
                 quotas,
+                queues,
+                mirrorRounds);
+    }
+
+    /** The same with a queue, and with some faults aimed at its coordinator. */
+    public Schedule withQueues() {
+        return new Schedule(
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster.withDefaults(GroupPlan.BROKER_CONFIGS).withDefaults(QueuePlan.BROKER_CONFIGS),
+                RandomMix.aimAtCoordinators(rounds),
+                client,
+                groups,
+                transactions,
+                otherClients,
+                quotas,
+                true,
                 mirrorRounds);
     }
 
@@ -126,6 +149,7 @@ public record Schedule(
                 true,
                 otherClients,
                 quotas,
+                queues,
                 mirrorRounds);
     }
 
@@ -145,6 +169,7 @@ public record Schedule(
                 transactions,
                 true,
                 quotas,
+                queues,
                 mirrorRounds);
     }
 
@@ -163,6 +188,7 @@ public record Schedule(
                 transactions,
                 otherClients,
                 quotas,
+                queues,
                 mirrorRounds);
     }
 
@@ -180,6 +206,7 @@ public record Schedule(
                 transactions,
                 otherClients,
                 true,
+                queues,
                 mirrorRounds);
     }
 
@@ -197,6 +224,7 @@ public record Schedule(
                 transactions,
                 otherClients,
                 quotas,
+                queues,
                 mirrorRounds);
     }
 
@@ -227,6 +255,7 @@ public record Schedule(
                 transactions,
                 otherClients,
                 quotas,
+                queues,
                 RandomMix.draw(atMirror, ~seed, duration));
     }
 
@@ -271,6 +300,7 @@ public record Schedule(
         WorkloadPlan workload = scenario.workload(WorkloadPlan.of(cluster.brokers(), client)
                 .withRate(recordsPerSecond)
                 .withGroups(groups)
+                .withQueues(queues)
                 .withTransactions(transactions)
                 .withOtherClients(otherClients));
         return new RunInfo(scenario.toString(), seed, durationMs, settings, workload, scenario.promises());

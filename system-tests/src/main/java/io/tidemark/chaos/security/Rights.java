@@ -13,6 +13,7 @@ import io.tidemark.chaos.model.Attempt;
 import io.tidemark.chaos.model.DefaultClient;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.OtherClientsPlan;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
@@ -27,7 +28,7 @@ final class Rights {
     private static final List<String> WRITTEN =
             List.of(WorkloadPlan.EVENTS, WorkloadPlan.KEYED, DefaultClient.TOPIC, TierPlan.TRIMMED.topic());
     private static final List<String> GROUPS =
-            GroupPlan.ALL.stream().map(GroupPlan::name).toList();
+            Stream.concat(GroupPlan.ALL.stream(), Stream.of(QueuePlan.GROUP)).map(GroupPlan::name).toList();
     private static final List<String> TXN_NAMES =
             TxnPlan.PRODUCERS.stream().map(TxnPlan.Client::name).toList();
     private static final List<String> LIBRARY_NAMES =
@@ -48,7 +49,7 @@ final class Rights {
             case OPERATOR, STRANGER -> List.of();
             case MONITOR -> List.of(cluster(DESCRIBE), groups(GROUPS, DESCRIBE));
             case PRODUCER -> List.of(topics(WRITTEN, WRITE));
-            case CONSUMER -> List.of(topics(WRITTEN, READ));
+            case CONSUMER -> List.of(topics(WRITTEN, READ), topics(List.of(QueuePlan.DEAD_LETTERS), READ));
             case MEMBER -> List.of(topics(WORKLOAD, READ), groups(GROUPS, READ));
             // It commits offsets of the first topic.
             case TXN_PRODUCER ->

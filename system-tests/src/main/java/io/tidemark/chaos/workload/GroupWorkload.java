@@ -1,26 +1,17 @@
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.cluster.Distribution;
-import io.tidemark.chaos.machine.Shell;
-import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.Account;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.GroupPlan;
-import io.tidemark.chaos.model.GroupPlan.MemberKind;
 import io.tidemark.chaos.model.Recording;
-import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
-import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,16 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
 
 /** The consumer groups of a run, if it has any. For each, one thread disturbs the members and one fetches the committed offsets. */
 public final class GroupWorkload implements AutoCloseable {
     private static final Duration FETCH_PERIOD = Duration.ofMillis(250);
 
     private final Recording recording;
-    private final Distribution distribution;
-    private final UndoJournal undo;
-    private final Function<ClientKind, List<Endpoint>> bootstrap;
+    private final MemberLauncher launcher;
+    private final List<Endpoint> bootstrap;
     private final List<TopicPartition> partitions;
     private final Admin admin;
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -50,19 +39,14 @@ public final class GroupWorkload implements AutoCloseable {
 
     private record Group(GroupJournal journal, GroupMembers members) {}
 
-    /** Starts nothing yet. The undo journal kills the members that a broken run leaves behind. */
-    public GroupWorkload(
-            Recording recording,
-            Distribution distribution,
-            UndoJournal undo,
-            Function<ClientKind, List<Endpoint>> bootstrap) {
-        this.distribution = distribution;
+    /** Starts nothing yet. */
+    public GroupWorkload(Recording recording, MemberLauncher launcher) {
         this.recording = recording;
-        this.undo = undo;
-        this.bootstrap = bootstrap;
+        this.launcher = launcher;
+        this.bootstrap = launcher.bootstrap().apply(ClientKind.NATIVE);
         this.partitions = recording.info().workload().partitions();
         this.admin = Tidemark.admin(
-                new Admin.Settings(bootstrap.apply(ClientKind.NATIVE), ConsumerClient.REQUEST_TIMEOUT),
+                new Admin.Settings(bootstrap, ConsumerClient.REQUEST_TIMEOUT),
                 recording.login(Account.MONITOR).tls());
     }
 
@@ -71,11 +55,7 @@ public final class GroupWorkload implements AutoCloseable {
         Random seeds = new Random(recording.info().seed());
         for (GroupPlan plan : recording.info().workload().groupPlans()) {
             GroupJournal journal = recording.groupJournal(plan.name());
-            GroupMembers members = new GroupMembers(
-                    recording.folder(),
-                    journal,
-                    (name, kind) -> launch(journal, name, kind),
-                    new Random(seeds.nextLong()));
+            GroupMembers members = launcher.members(MemberMain.class, journal, new Random(seeds.nextLong()));
             groups.add(new Group(journal, members));
             plan.members().forEach(members::start);
             repeat(members::disturbOne);
@@ -95,7 +75,7 @@ public final class GroupWorkload implements AutoCloseable {
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Group group : groups) {
             try (ConsumerClient reader = new NativeConsumerClient(
-                    bootstrap.apply(ClientKind.NATIVE), recording.login(Account.CONSUMER), "")) {
+                    bootstrap, recording.login(Account.CONSUMER), "")) {
                 if (!Pause.until(() -> isAtEnd(fetch(group.journal(), EventType.FETCHED), reader), limit)) {
                     recording.expectationFailed("not within " + limit.toSeconds() + " s after the load: "
                             + group.journal().group() + " commits the end of every partition");
@@ -148,46 +128,5 @@ public final class GroupWorkload implements AutoCloseable {
         }
         journal.add("", result, offsets);
         return offsets;
-    }
-
-    /** KIP-848 is a preview in the Kafka client that the harness is compiled with, so such a member gets the newest client. */
-    private static String classPath(MemberKind kind) {
-        String own = System.getProperty("java.class.path");
-        String newest = System.getProperty(NewestKafkaClient.PROPERTY);
-        return kind == MemberKind.KAFKA_CONSUMER && newest != null ? newest + File.pathSeparator + own : own;
-    }
-
-    private Process launch(GroupJournal journal, String name, MemberKind kind) {
-        RunFolder folder = recording.folder();
-        MemberMain.Settings settings = new MemberMain.Settings(
-                folder.root().toString(),
-                journal.startNanos(),
-                journal.group(),
-                name,
-                kind,
-                bootstrap.apply(kind == MemberKind.NATIVE ? ClientKind.NATIVE : ClientKind.KAFKA));
-        List<String> command = new ArrayList<>(List.of(
-                Shell.OWN_SESSION,
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                // A killed JVM would leave its performance data in /tmp, and the libraries that it unpacked.
-                "-XX:-UsePerfData",
-                "-Djava.io.tmpdir=" + folder.logs(),
-                "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
-                "-Dorg.slf4j.simpleLogger.showDateTime=true"));
-        command.addAll(distribution.classPathOptions(classPath(kind)));
-        command.addAll(List.of(MemberMain.class.getName(), RunFolder.JSON.toJson(settings)));
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.logs().resolve(name + ".out").toFile())
-                    .start();
-            undo.adopt(process);
-            return process;
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + name, e);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.history.SendMode;
 import io.tidemark.model.Endpoint;
@@ -70,6 +71,16 @@ final class KafkaSettings {
             // would never get a request through where the handshakes of TLS and SASL are slow.
             settings.put("request.timeout.ms", millis(GroupPlan.REBALANCE_TIMEOUT));
         }
+        return settings;
+    }
+
+    /** An exact member acquires at most the records of one poll, and another one whole batches. */
+    static Map<String, Object> queueMember(List<Endpoint> bootstrap, boolean isExact) {
+        Map<String, Object> settings = common(bootstrap, GroupPlan.REBALANCE_TIMEOUT);
+        settings.put("group.id", QueuePlan.NAME);
+        settings.put("share.acknowledgement.mode", "explicit");
+        settings.put("share.acquire.mode", isExact ? "record_limit" : "batch_optimized");
+        settings.put("max.poll.records", QueueClient.RECORDS_PER_POLL);
         return settings;
     }
 

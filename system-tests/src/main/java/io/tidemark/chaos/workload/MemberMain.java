@@ -122,10 +122,6 @@ public final class MemberMain {
     }
 
     private void guarded(Runnable call) {
-        try {
-            call.run();
-        } catch (RuntimeException e) {
-            journal.add(name, EventType.ERROR, e + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
-        }
+        journal.recordFailureOf(name, call);
     }
 }

@@ -23,7 +23,7 @@ public final class NewestKafkaClient extends URLClassLoader {
     public static Path jar() {
         Path jar = Path.of(System.getProperty(PROPERTY, ""));
         if (!Files.isRegularFile(jar)) {
-            throw new IllegalArgumentException("--transactions and --other-clients need -D" + PROPERTY
+            throw new IllegalArgumentException("--queues, --transactions and --other-clients need -D" + PROPERTY
                     + "=system-tests/target/chaos-lib/newest/kafka-clients.jar");
         }
         return jar;

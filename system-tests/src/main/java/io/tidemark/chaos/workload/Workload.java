@@ -5,6 +5,7 @@ import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.Racks;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunInfo;
@@ -85,6 +86,7 @@ public final class Workload implements AutoCloseable {
         int replicas = Math.min(REPLICATION_FACTOR, plan.brokers());
         List<String> topics = new ArrayList<>(plan.topics());
         topics.addAll(plan.transactions() ? TxnPlan.TOPICS : List.of());
+        topics.addAll(plan.queues() ? List.of(QueuePlan.DEAD_LETTERS) : List.of());
         topics.addAll(TierPlan.isOn(run.settings()) ? List.of(TierPlan.TRIMMED.topic()) : List.of());
         for (String topic : topics) {
             SortedMap<String, String> configs = new TreeMap<>();
@@ -96,6 +98,9 @@ public final class Workload implements AutoCloseable {
                 configs.put("cleanup.policy", "compact");
                 configs.put("segment.ms", "10000");
                 configs.put("min.cleanable.dirty.ratio", "0.1");
+            }
+            if (topic.equals(QueuePlan.DEAD_LETTERS)) {
+                configs.put("errors.deadletterqueue.group.enable", "true");
             }
             configs.putAll(TierPlan.isTiered(run, topic) ? TierPlan.TOPIC_CONFIGS : Map.of());
             configs.putAll(plan.topicConfigs());
@@ -111,9 +116,9 @@ public final class Workload implements AutoCloseable {
         if ((plan.usesKafka() || run.isSecure())
                 && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
             throw new IllegalArgumentException(
-                    "--client kafka, --groups, --transactions, --secure and --other-clients need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
+                    "--client kafka, --groups, --queues, --transactions, --secure and --other-clients need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
         }
-        if (plan.transactions()) {
+        if (plan.transactions() || plan.queues()) {
             NewestKafkaClient.jar();
         }
     }

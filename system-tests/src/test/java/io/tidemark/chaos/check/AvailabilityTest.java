@@ -86,6 +86,7 @@ final class AvailabilityTest {
                 Map.of(),
                 Map.of(),
                 Map.of(),
+                Map.of(),
                 Map.of());
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,8 @@ final class ChaosMainTest {
         "run --scenario blackout-async --duration 1m, omit --duration",
         "run --scenario blackout-async --nemeses kill, omit --nemeses",
         "run --scenario bounce --groups, needs a random mix",
+        "run --scenario bounce --queues, --queues needs a random mix",
+        "run --mirror --queues, --mirror excludes",
         "run --scenario bounce --transactions, --transactions needs a random mix",
         "run --scenario bounce --other-clients, --other-clients needs a random mix",
         "run --scenario bounce --tiering, --tiering needs a random mix",
@@ -60,6 +63,24 @@ final class ChaosMainTest {
 
         assertThat(Invocation.of("run", "--out=" + directory).output()).contains("not an empty directory");
         assertThat(theirs).hasContent("theirs");
+    }
+
+    @Test
+    void shouldRefuseQueuesBesideAReleaseWithoutTheirFormat(@TempDir Path old) throws IOException {
+        Files.createFile(Files.createDirectory(old.resolve("bin")).resolve("tidemark-server"));
+        // A class loader takes a directory as it takes a jar.
+        Path classes = Files.createDirectories(old.resolve("lib/tidemark-proto-old"));
+        Path source = Files.writeString(
+                old.resolve("StorageFormat.java"),
+                "package io.tidemark.model; public class StorageFormat { public static final int LATEST = 3; }");
+        ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-cp", old.toString(), "-d", classes.toString(), source.toString());
+
+        Invocation call = Invocation.of("run", "--queues", "--home=" + old, "--beside=" + old, "--out=" + directory);
+
+        assertThat(call.output()).contains("--queues needs storage format 4", "supports only 3");
+        assertThat(call.exitCode()).isEqualTo(64);
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.chaos.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ErrorCode;
@@ -70,7 +71,7 @@ final class TargetTest {
     }
 
     private static Stream<Integer> ids(Target target, Metadata view) {
-        return target.resolve(brokers(5), view, PARTITION, new Random(1)).stream()
+        return target.resolve(brokers(5), view, PARTITION, GroupPlan.ALL, new Random(1)).stream()
                 .map(Host::id);
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.chaos.model.AutopilotPlan;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.MirrorPlan;
 import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
@@ -37,6 +38,15 @@ final class ScheduleTest {
             assertThat(tenMinutes(scenario, 2).rounds())
                     .isNotEqualTo(tenMinutes(scenario, 1).rounds());
         }
+    }
+
+    @Test
+    void shouldAimAtTheCoordinatorOfAQueueAndKeepItInItsFile() {
+        Schedule planned = tenMinutes(Scenario.RANDOM, 1).withQueues().withTransactions();
+        Schedule read = RunFolder.JSON.fromJson(RunFolder.JSON.toJson(planned), Schedule.class);
+
+        assertThat(read.info().workload().allGroups()).containsExactly(QueuePlan.GROUP);
+        assertThat(read.rounds()).flatMap(Round::faults).anyMatch(fault -> fault.target() == Target.COORDINATOR);
     }
 
     @Test
