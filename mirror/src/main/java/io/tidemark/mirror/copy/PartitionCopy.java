@@ -289,7 +289,8 @@ final class PartitionCopy {
         long skipped = start.confirmed() - local.endOffset();
         if (skipped > 0) {
             long offset = start.confirmed() + (rules.keeps(SafetyRule.RESTART_AT_SOURCE_START) ? 0 : 1);
-            ask(new MirrorReport.StartAt(offset, local.lastEpoch() < 0 ? 0 : skipped));
+            // What a new mirror finds deleted is no loss. A log without a last epoch need not be new.
+            ask(new MirrorReport.StartAt(offset, local.endOffset() == 0 ? 0 : skipped));
         } else if (found.offset() > local.endOffset()) {
             // By way of the metadata, since this was asked by name, and may be of a topic that was created anew.
             retry("the source's log starts at offset " + found.offset() + ", above this mirror's end", nowNs);

@@ -251,6 +251,18 @@ final class CopyTest {
         assertThat(rig.leader.log().end().offset()).isEqualTo(12);
     }
 
+    @Test
+    void shouldCountWhatItSkipsFromALogThatRestartedEmpty() {
+        source.append(3, 4);
+        source.startOffset = 8;
+        rig.copy();
+
+        source.startOffset = 12;
+        rig.lead(rig.mirror(Mode.COPYING, 8, -1), 1);
+
+        assertThat(rig.reports).containsExactly(new MirrorReport.StartAt(12, 4));
+    }
+
     // A source without topic ids can do this by creating the topic anew.
     @Test
     void shouldStopWhenABatchStraddlesTheEndOfItsEmptiedLog() {
