@@ -206,6 +206,9 @@ public enum SafetyRule {
     /** That record does not outrank later commits. Without it a stale broker that led for a moment truncates the others. */
     INHERITED_COMMIT_YIELDS("I23", "log ranked by an epoch without a write"),
 
+    /** A log that restarts empty records the epoch. Without it a stale log wins after a restore, and offsets are used again. */
+    RESTART_IS_RECORDED("I23", "empty log ranked below a stale one"),
+
     /** A restore pauses retention and compaction. Without it the backup's settings delete what later ones have kept. */
     RESTORE_PAUSES_CLEANUP("I23", "backup's retention applies at once"),
 

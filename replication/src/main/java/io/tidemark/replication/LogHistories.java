@@ -40,6 +40,12 @@ final class LogHistories {
                 committedEpoch = start.epoch();
             }
         }
-        return new LogHistory(highWatermark, committedEpoch, ends, commit);
+        return new LogHistory(
+                highWatermark,
+                committedEpoch,
+                ends,
+                commit,
+                log.deletions().lastRestart().leaderEpoch(),
+                log.damage().isPresent());
     }
 }

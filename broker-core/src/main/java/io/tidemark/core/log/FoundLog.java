@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.log.internal.DeletedBound;
+import io.tidemark.core.log.internal.LogRestart;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
@@ -13,4 +14,5 @@ record FoundLog(
         Path path,
         long denseFrom,
         long forgottenBelow,
-        DeletedBound deleted) {}
+        DeletedBound deleted,
+        LogRestart restart) {}

@@ -6,6 +6,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.io.OutOfDescriptorsException;
 import io.tidemark.core.log.cleaner.CleanerTarget;
 import io.tidemark.core.log.internal.DeletedBound;
+import io.tidemark.core.log.internal.LogRestart;
 import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -330,7 +331,8 @@ public final class LogDirectories implements LogRegistry {
                     emptiest.path().resolve(partition.toString()),
                     0,
                     0,
-                    DeletedBound.UNKNOWN));
+                    DeletedBound.UNKNOWN,
+                    LogRestart.NONE));
         }
         Queue<SegmentedLog> created = new ConcurrentLinkedQueue<>();
         try {

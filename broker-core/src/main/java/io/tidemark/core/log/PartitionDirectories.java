@@ -77,7 +77,8 @@ final class PartitionDirectories {
                     path,
                     metadata.get().denseFrom(),
                     metadata.get().forgottenBelow(),
-                    metadata.get().deleted()));
+                    metadata.get().deleted(),
+                    metadata.get().restart()));
         } else if (partition.topic().startsWith(".") && !io.exists(path.resolve(PartitionMetadataFile.FILE_NAME))) {
             // A topic may be called so, but so may what desktops and file systems leave at the root of a disk.
             LOG.warn("ignoring {}: it has no partition metadata", path);

@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import io.tidemark.core.checkpoint.AtomicFile;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.internal.DeletedBound;
+import io.tidemark.core.log.internal.LogRestart;
 import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition directory: to which topic of that name the data belongs, its {@link GapBound},
- * how far it has forgotten deletions, and its {@link DeletedBound}, each with its {@link TextChecksum}. Where its line is missing or damaged the gap bound is
- * unknown, and nothing counts as forgotten or deleted. An id counts
+ * how far it has forgotten deletions, its {@link DeletedBound} and its {@link LogRestart}, each with its {@link TextChecksum}. Where its line
+ * is missing or damaged the gap bound is unknown, and nothing counts as forgotten, deleted or restarted. An id counts
  * unless its checksum speaks against it. Lines with other keys are skipped, and survive a rewrite.
  *
  * <pre>
@@ -43,6 +44,8 @@ public final class PartitionMetadataFile {
     private static final Pattern FORGOTTEN_BELOW = Pattern.compile(FORGOTTEN_KEY + "(\\d{1,18}) .*");
     private static final String DELETED_KEY = "deleted_below: ";
     private static final Pattern DELETED_BELOW = Pattern.compile(DELETED_KEY + "(\\d{1,18}) (\\d{1,10}) .*");
+    private static final String RESTARTED_KEY = "restarted_at: ";
+    private static final Pattern RESTARTED_AT = Pattern.compile(RESTARTED_KEY + "(\\d{1,18}) (\\d{1,10}) .*");
     private static final Pattern OTHER_LINE =
             Pattern.compile("(?!(version|topic_id|topic_id_crc|dense_from):)\\w+: .*");
 
@@ -50,9 +53,9 @@ public final class PartitionMetadataFile {
     private final AtomicFile file;
 
     /** What the file says; {@code denseFrom} may be {@link GapBound#UNKNOWN}. */
-    record Content(TopicId topicId, long denseFrom, long forgottenBelow, DeletedBound deleted) {
+    record Content(TopicId topicId, long denseFrom, long forgottenBelow, DeletedBound deleted, LogRestart restart) {
         Content(TopicId topicId, long denseFrom) {
-            this(topicId, denseFrom, 0, DeletedBound.UNKNOWN);
+            this(topicId, denseFrom, 0, DeletedBound.UNKNOWN, LogRestart.NONE);
         }
     }
 
@@ -72,6 +75,10 @@ public final class PartitionMetadataFile {
 
     void write(TopicId topicId, long denseFrom, DeletedBound deleted) throws IOException {
         write(topicId, denseFrom, otherLinesWith(DELETED_KEY, deletedLineOf(deleted)));
+    }
+
+    void write(TopicId topicId, long denseFrom, LogRestart restart) throws IOException {
+        write(topicId, denseFrom, otherLinesWith(RESTARTED_KEY, restartLineOf(restart)));
     }
 
     private void write(TopicId topicId, long denseFrom, String otherLines) throws IOException {
@@ -115,6 +122,21 @@ public final class PartitionMetadataFile {
                 .filter(deleted -> lines.contains(deletedLineOf(deleted)))
                 .findFirst()
                 .orElse(DeletedBound.UNKNOWN);
+    }
+
+    private static String restartLineOf(LogRestart restart) {
+        String numbers = restart.offset() + " " + restart.leaderEpoch();
+        return RESTARTED_KEY + numbers + " " + TextChecksum.of(numbers);
+    }
+
+    private static LogRestart restartIn(List<String> lines) {
+        return lines.stream()
+                .map(RESTARTED_AT::matcher)
+                .filter(Matcher::matches)
+                .map(found -> new LogRestart((int) Long.parseLong(found.group(2)), Long.parseLong(found.group(1))))
+                .filter(restart -> lines.contains(restartLineOf(restart)))
+                .findFirst()
+                .orElse(LogRestart.NONE);
     }
 
     private static String forgottenLineOf(long offset) {
@@ -162,7 +184,8 @@ public final class PartitionMetadataFile {
                             .mapToLong(PartitionMetadataFile::forgottenBelowIn)
                             .max()
                             .orElseThrow();
-                    return Optional.of(new Content(topicId, denseFrom, forgottenBelow, deletedIn(lines)));
+                    return Optional.of(
+                            new Content(topicId, denseFrom, forgottenBelow, deletedIn(lines), restartIn(lines)));
                 }
             }
         } catch (IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import io.tidemark.core.log.cleaner.internal.DeletionHold;
 import io.tidemark.core.log.cleaner.internal.HeldDeletions;
 import io.tidemark.core.log.cleaner.internal.KeyCensus;
 import io.tidemark.core.log.internal.DeletedBound;
+import io.tidemark.core.log.internal.LogRestart;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import java.io.IOException;
@@ -27,6 +28,7 @@ final class SegmentedDeletions implements CleanerDeletions {
     /** What the file says. Guarded by this. */
     private long recorded;
 
+    private volatile LogRestart restart;
     private volatile long cleanedBelow;
     private volatile @Nullable Duration maxWait;
     private volatile long deliveredBelow;
@@ -37,11 +39,12 @@ final class SegmentedDeletions implements CleanerDeletions {
 
     private record Counted(CensusRequest request, Optional<KeyCensus> census) {}
 
-    SegmentedDeletions(LogContext context, LogState state, LogTransactions transactions, long recorded) {
+    SegmentedDeletions(LogContext context, LogState state, LogTransactions transactions, FoundLog found) {
         this.context = context;
         this.state = state;
         this.transactions = transactions;
-        this.recorded = recorded;
+        this.restart = found.restart();
+        this.recorded = found.forgottenBelow();
         this.forgottenBelow = recorded;
         // An earlier process may have ended in a pass, beyond the cleaner's checkpoint.
         this.cleanedBelow = state.lastView().segments().active().base();
@@ -97,6 +100,21 @@ final class SegmentedDeletions implements CleanerDeletions {
         if (offset != recorded && context.rules().keeps(SafetyRule.FORGOTTEN_BOUND_IS_DURABLE)) {
             state.gaps.changeFile((file, denseFrom) -> file.write(context.topicId(), denseFrom, offset));
             recorded = offset;
+        }
+    }
+
+    @Override
+    public LogRestart lastRestart() {
+        return restart;
+    }
+
+    @Override
+    public void recordRestart(LogRestart latest) {
+        try {
+            state.gaps.changeFile((file, denseFrom) -> file.write(context.topicId(), denseFrom, latest));
+            restart = latest;
+        } catch (IOException e) {
+            throw state.fenceUnlocked("record the restart of", e);
         }
     }
 

@@ -90,7 +90,7 @@ final class SegmentedLog implements Log {
         this.transactions = new SegmentedTransactions(this, state, appender, flushes, context.rules());
         this.head = new LogHead(
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
-        this.deletions = new SegmentedDeletions(context, state, transactions, found.forgottenBelow());
+        this.deletions = new SegmentedDeletions(context, state, transactions, found);
         this.cleaning = new LogCleaning(
                 context, state, new LogCleaning.Parts(swap, snapshots, forcer, head, transactions, deletions, reader));
         this.truncator = new LogTruncator(

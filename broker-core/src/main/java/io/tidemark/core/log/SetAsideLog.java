@@ -3,9 +3,11 @@ package io.tidemark.core.log;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LeaderEpochs.EpochStart;
+import io.tidemark.core.log.internal.LogRestart;
 import io.tidemark.core.log.segment.OffsetIndex;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.model.internal.LogHistory;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A log in a directory that was set aside. It is not loaded; the few files that describe it are read once, when first needed. */
@@ -30,7 +33,20 @@ final class SetAsideLog {
      *
      * @param startOffset as the epoch file has it, which follows deletions of records; checkpoints have dropped the log
      */
-    record Content(long sizeBytes, long startOffset, LogEnd end, int highestEpoch, long denseFrom) {}
+    record Content(long sizeBytes, long startOffset, LogEnd end, int highestEpoch, long denseFrom, LogRestart restart) {
+        /** Present for a restart only. The high watermark is unknown, so all counts as committed, as in a log without a history. */
+        Optional<LogHistory> history() {
+            return restart.equals(LogRestart.NONE)
+                    ? Optional.empty()
+                    : Optional.of(new LogHistory(
+                            end.offset(),
+                            end.lastEpoch(),
+                            new TreeMap<>(),
+                            Optional.empty(),
+                            restart.leaderEpoch(),
+                            false));
+        }
+    }
 
     /** @param path has a name that {@link PartitionDirectoryName#parseStray} accepts */
     SetAsideLog(Files io, LogDirectory directory, Path path) {
@@ -75,12 +91,14 @@ final class SetAsideLog {
                 ? new LogEnd(0, 0, LeaderEpochHistory.NO_EPOCH)
                 : endOf(new SegmentFiles(path, bases.last()));
         List<EpochStart> epochs = new LeaderEpochCheckpoint(io, path).read().orElse(List.of());
+        Optional<PartitionMetadataFile.Content> metadata = new PartitionMetadataFile(io, path).read();
         return new Content(
                 sizeBytes,
                 epochs.isEmpty() ? 0 : Math.min(epochs.get(0).startOffset(), end.offset()),
                 end,
                 epochs.stream().mapToInt(EpochStart::epoch).reduce(end.lastEpoch(), Math::max),
-                new PartitionMetadataFile(io, path).denseFrom());
+                metadata.map(PartitionMetadataFile.Content::denseFrom).orElse(GapBound.UNKNOWN),
+                metadata.map(PartitionMetadataFile.Content::restart).orElse(LogRestart.NONE));
     }
 
     private LogEnd endOf(SegmentFiles last) throws IOException {

@@ -65,7 +65,8 @@ final class SetAsideLogs {
                     content.sizeBytes(),
                     content.end().offset(),
                     content.end().lastEpoch(),
-                    content.highestEpoch());
+                    content.highestEpoch(),
+                    content.history());
         } catch (KafkaStorageException e) {
             LOG.warn("cannot describe {}", path, e);
             return new StrayReplica(name.partition(), name.topicId(), Kind.UNREADABLE, path, 0, -1, -1, -1);
@@ -99,7 +100,8 @@ final class SetAsideLogs {
                 path,
                 content.denseFrom(),
                 directory.forgottenBelow(path),
-                DeletedBound.UNKNOWN);
+                DeletedBound.UNKNOWN,
+                content.restart());
     }
 
     /** Renames the directories durably, and deletes their files after the delay. */

@@ -31,7 +31,11 @@ public record LogEnd(int lastEpoch, long endOffset, int epochCeiling, Optional<L
         return "LogEnd[lastEpoch=" + lastEpoch + ", endOffset=" + endOffset
                 + history.flatMap(LogHistory::commit)
                         .map(commit -> ", " + commit)
-                        .orElse("") + "]";
+                        .orElse("")
+                + history.filter(known -> known.restartEpoch() > lastEpoch)
+                        .map(known -> ", restartEpoch=" + known.restartEpoch())
+                        .orElse("")
+                + (history.filter(LogHistory::isDamaged).isPresent() ? ", damaged" : "") + "]";
     }
 
     @Override

@@ -15,8 +15,16 @@ import java.util.Optional;
  * <p>Such an {@link InheritedCommit} counts for every log that has its batches, not for its broker's alone, and for nothing once a log
  * shows a committed batch of a later epoch than theirs. A broker that was down since the backup may lead for a moment and commit its old
  * log; that must not cost what the others have written since.
+ *
+ * <p>A log that has restarted at the partition's log start has no last epoch until it gets a batch. The logs that end below it have only
+ * deleted records, and rank last, unless one of them was written or reset in a later epoch: the partition has then gone back.
+ *
+ * <p>Damage only breaks ties. A longer log has records that a sound one lacks, and hands over once a follower has copied them.
  */
 final class LogRank {
+    private static final Comparator<LogEnd> BY_LENGTH = Comparator.<LogEnd>naturalOrder()
+            .thenComparing(log -> log.history().filter(LogHistory::isDamaged).isEmpty());
+
     private LogRank() {}
 
     /** The better log is the greater one. */
@@ -30,14 +38,41 @@ final class LogRank {
                 .flatMap(log -> commit(log).stream())
                 .filter(commit -> commit.lastEpoch() >= committedEpoch)
                 .max(Comparator.comparingInt(InheritedCommit::leaderEpoch));
-        return Comparator.comparing((LogEnd log) -> binding.isPresent() && continues(log, binding.get()))
-                .thenComparing(Comparator.naturalOrder());
+        return byLogStart(logs)
+                .thenComparing(log -> binding.isPresent() && continues(log, binding.get()))
+                .thenComparing(BY_LENGTH);
     }
 
-    /** Of a batch or a commit. */
+    /** For the members of a known in-sync set, or an unclean election: the same, without the records of commits. */
+    static Comparator<LogEnd> byLength(Collection<LogEnd> logs) {
+        return byLogStart(logs).thenComparing(BY_LENGTH);
+    }
+
+    /** Of a batch, a restart or a commit. */
     static int highestEpoch(LogEnd log) {
         return Math.max(
-                log.lastEpoch(), commit(log).map(InheritedCommit::leaderEpoch).orElse(-1));
+                lastChange(log), commit(log).map(InheritedCommit::leaderEpoch).orElse(-1));
+    }
+
+    private static Comparator<LogEnd> byLogStart(Collection<LogEnd> logs) {
+        long logStart = logs.stream()
+                .filter(log -> log.lastEpoch() < 0)
+                .filter(empty -> logs.stream().noneMatch(log -> hasGoneBack(log, empty)))
+                .mapToLong(LogEnd::endOffset)
+                .max()
+                .orElse(0);
+        return Comparator.comparing(log -> log.endOffset() >= logStart);
+    }
+
+    /** True of every shorter log with a batch if the empty one has recorded no restart. */
+    private static boolean hasGoneBack(LogEnd log, LogEnd empty) {
+        return log.lastEpoch() >= 0 && log.endOffset() < empty.endOffset() && lastChange(log) > lastChange(empty);
+    }
+
+    /** The epoch of the last batch or restart. A copied batch has a lower one than the leader that copied it. */
+    private static int lastChange(LogEnd log) {
+        return Math.max(
+                log.lastEpoch(), log.history().map(LogHistory::restartEpoch).orElse(-1));
     }
 
     private static Optional<InheritedCommit> commit(LogEnd log) {

@@ -5,6 +5,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The election of last resort, which loses as few records as possible (I12). It runs when no valid member is left but
  * all in-sync and eligible brokers are live. Each is asked for its log end, under its current broker epoch, and the
- * greatest (last epoch, end offset) wins. The winner becomes the whole ISR, with its current incarnation. The others
+ * {@linkplain LogRank#byLength longest log} wins. The winner becomes the whole ISR, with its current incarnation. The others
  * become eligible, with their recorded void entries, until the ISR reaches min ISR. A partition with one replica is no
  * special case.
  *
@@ -159,11 +160,12 @@ final class RecoveryElection {
     }
 
     private static int winner(PartitionState partition, RecoveryRound round) {
+        Comparator<LogEnd> rank = LogRank.byLength(round.answers().values());
         int winner = PartitionState.NO_LEADER;
         @Nullable LogEnd longest = null;
         for (int replica : partition.replicas()) {
             LogEnd end = round.answers().get(replica);
-            if (end != null && (longest == null || end.compareTo(longest) > 0)) {
+            if (end != null && (longest == null || rank.compare(end, longest) > 0)) {
                 winner = replica;
                 longest = end;
             }

@@ -50,6 +50,55 @@ final class LogRankTest {
                 .isEqualTo(new LogEnd(1, 10));
     }
 
+    // I23
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "only deleted records, 3, 99, -1, false",
+        "only deleted records of the same epoch, 7, 99, -1, false",
+        "an earlier restart, 3, 99, 6, false",
+        "records from the log start on, 3, 101, -1, true",
+        "written after an unclean election, 8, 20, -1, true",
+        "copied again after a reset, 0, 20, 8, true"
+    })
+    void shouldRankALogThatRestartedEmptyByTheEpochOfThat(
+            String what, int lastEpoch, long end, int restartEpoch, boolean wins) {
+        LogEnd empty = committed(-1, 100, 7, false);
+        LogEnd rival = committed(lastEpoch, end, restartEpoch, false);
+
+        assertThat(best(empty, rival)).as(what).isEqualTo(wins ? rival : empty);
+    }
+
+    @Test
+    void shouldLetOneRecordOfAResetCountForAllLogs() {
+        assertThat(best(committed(-1, 100, 7, false), committed(0, 20, 8, false), new LogEnd(0, 30)))
+                .isEqualTo(new LogEnd(0, 30));
+    }
+
+    @Test
+    void shouldNotTrustAnEmptyLogOfUnknownAge() {
+        assertThat(best(new LogEnd(-1, 100), new LogEnd(0, 30))).isEqualTo(new LogEnd(0, 30));
+    }
+
+    @Test
+    void shouldNotLetAStaleLeadersCommitUndoARestart() {
+        LogEnd empty = committed(-1, 100, 3, false);
+
+        assertThat(best(COMMITTER, empty)).isEqualTo(empty);
+    }
+
+    @Test
+    void shouldPreferASoundLogUnlessItIsShorter() {
+        LogEnd damaged = committed(3, 20, -1, true);
+
+        assertThat(best(damaged, new LogEnd(3, 20))).isEqualTo(new LogEnd(3, 20));
+        assertThat(best(new LogEnd(3, 19), damaged)).isEqualTo(damaged);
+    }
+
+    static LogEnd committed(int lastEpoch, long end, int restartEpoch, boolean isDamaged) {
+        LogHistory history = new LogHistory(end, lastEpoch, new TreeMap<>(), Optional.empty(), restartEpoch, isDamaged);
+        return new LogEnd(lastEpoch, end, -1, Optional.of(history));
+    }
+
     private static LogEnd best(LogEnd... logs) {
         return Collections.max(List.of(logs), LogRank.among(List.of(logs), SafetyRules.ALL));
     }

@@ -68,6 +68,20 @@ final class RecoveryElectionTest {
     }
 
     @Test
+    void shouldElectAnEmptyLogThatBeginsAboveTheOthers() {
+        // given
+        long round = allBackWithoutProof();
+
+        // when
+        answer(round, 1, new LogEnd(0, 40));
+        answer(round, 2, LogRankTest.committed(-1, 100, 0, false));
+        answer(round, 3, LogEnd.EMPTY);
+
+        // then
+        assertThat(cluster.partition().leader()).isEqualTo(2);
+    }
+
+    @Test
     void shouldTakeTheFirstAssignedAmongEquals() {
         // given
         long round = allBackWithoutProof();

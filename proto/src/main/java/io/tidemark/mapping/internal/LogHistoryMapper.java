@@ -14,7 +14,11 @@ public final class LogHistoryMapper {
         CommitHistory.Builder wire = CommitHistory.newBuilder()
                 .setHighWatermark(history.highWatermark())
                 .setCommittedEpoch(history.committedEpoch())
-                .putAllEpochEnds(history.epochEnds());
+                .putAllEpochEnds(history.epochEnds())
+                .setDamaged(history.isDamaged());
+        if (history.restartEpoch() >= 0) {
+            wire.setRestartEpoch(history.restartEpoch());
+        }
         history.commit()
                 .ifPresent(commit -> wire.setInherited(CommitHistory.Inherited.newBuilder()
                         .setLeaderEpoch(commit.leaderEpoch())
@@ -32,6 +36,8 @@ public final class LogHistoryMapper {
                 wire.hasInherited()
                         ? Optional.of(new InheritedCommit(
                                 commit.getLeaderEpoch(), commit.getLastEpoch(), commit.getEndOffset()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                wire.hasRestartEpoch() ? wire.getRestartEpoch() : -1,
+                wire.getDamaged());
     }
 }

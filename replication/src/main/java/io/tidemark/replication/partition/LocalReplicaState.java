@@ -343,6 +343,7 @@ final class LocalReplicaState {
         if (log.advanceStartOffset(result.logStartOffset())) {
             tier.onDeletedBelow(result.logStartOffset());
         }
+        truncations.onLogStart(result.logStartOffset(), leaderEpoch);
         followCompaction(role, result.compaction());
         return done();
     }
@@ -384,6 +385,8 @@ final class LocalReplicaState {
         long end = log.end().offset();
         if (end <= leaderLogStart || end == log.startOffset()) {
             truncations.restart(leaderLogStart);
+            truncations.onLogStart(
+                    leaderLogStart, Objects.requireNonNull(follower).leaderEpoch());
         }
         return done();
     }
@@ -505,7 +508,7 @@ final class LocalReplicaState {
         tier.begin(state, isLeader);
         if (mode.hasCopies()) {
             log.becomeFollower(state.leaderEpoch());
-            truncations.reset(state.mirror());
+            truncations.reset(state.mirror(), state.leaderEpoch());
         }
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.replication.partition;
 
 import io.tidemark.core.log.Log;
+import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.log.internal.LogRestart;
 import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
@@ -67,7 +69,7 @@ final class Truncations {
     }
 
     /** Carries out a mirror's reset. Repeating it is harmless: nothing is appended while a partition resets. */
-    void reset(MirrorState mirror) {
+    void reset(MirrorState mirror, int leaderEpoch) {
         if (mirror.mode() == MirrorState.Mode.RESETTING) {
             if (mirror.resetOffset() <= log.startOffset()) {
                 restart(mirror.resetOffset());
@@ -76,6 +78,12 @@ final class Truncations {
             }
             // Under the lock, because taking a role reports the reset as durable. Until then the replica serves nobody.
             log.force();
+            recordRestart(leaderEpoch);
+        } else if (mirror.removedBelow() > 0
+                && log.end().offset() == 0
+                && log.deletions().lastRestart().equals(LogRestart.NONE)) {
+            // A new replica may outlive all that have carried out the reset.
+            recordRestart(leaderEpoch);
         }
         if (log.end().offset() < mirror.startOffset()) {
             tier.beforeDeleting(mirror.startOffset());
@@ -83,6 +91,27 @@ final class Truncations {
         }
         if (log.startOffset() >= mirror.startOffset()) {
             tier.onDeletedBelow(mirror.startOffset());
+        }
+        onLogStart(mirror.startOffset(), leaderEpoch);
+    }
+
+    /**
+     * The partition has no record below the offset in that epoch. A log that is left there without a last epoch records this, or an
+     * election among the disks would prefer any stale log that has a batch (I23).
+     */
+    void onLogStart(long logStart, int leaderEpoch) {
+        LogEnd end = log.end();
+        if (end.lastEpoch() < 0
+                && end.offset() == logStart
+                && logStart > 0
+                && log.deletions().lastRestart().offset() != logStart) {
+            recordRestart(leaderEpoch);
+        }
+    }
+
+    private void recordRestart(int leaderEpoch) {
+        if (rules.keeps(SafetyRule.RESTART_IS_RECORDED)) {
+            log.deletions().recordRestart(new LogRestart(leaderEpoch, log.end().offset()));
         }
     }
 

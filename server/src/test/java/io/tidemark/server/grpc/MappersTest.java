@@ -179,7 +179,7 @@ final class MappersTest {
     void shouldCarryLogEnds() {
         // given
         LogHistory history =
-                new LogHistory(5, 9, new TreeMap<>(Map.of(9, 8L)), Optional.of(new InheritedCommit(14, 11, 20)));
+                new LogHistory(5, 9, new TreeMap<>(Map.of(9, 8L)), Optional.of(new InheritedCommit(14, 11, 20)), 7, true);
         LogEnds ends = new LogEnds(
                 77,
                 List.of(

@@ -121,6 +121,7 @@ final class SearchSpaces {
             case ANNOUNCED_EPOCH_IS_STORED -> SearchSpace.of(RestoreSequence.TWICE);
             case ADOPTION_LEAVES_GAP -> SearchSpace.of(RestoreSequence.ADOPTION);
             case INHERITED_COMMIT_IS_RECORDED -> SearchSpace.of(RestoreSequence.INHERITED_COMMIT);
+            case RESTART_IS_RECORDED -> SearchSpace.of(RestoreSequence.MIRROR_SKIPS);
             default -> SearchSpace.of(RestoreSequence.MIX);
         };
     }

@@ -149,6 +149,19 @@ public enum RestoreSequence {
             at 950ms unreachable 1 client for 2500ms
             at 980ms transfer 1
             at 2500ms zk-restore announced down 100ms
+            """),
+
+    /** A mirror skips to its source's start and gets no batch there. Broker 3 is down meanwhile, and keeps the older ones. */
+    MIRROR_SKIPS("""
+            mirror-of kafka-4 first-epoch 0 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
+            length 4s
+            at 10ms transfer 1
+            at 500ms zk-backup
+            at 600ms stop 3 down 2200ms
+            at 1s source cut for 400ms
+            at 1300ms source trim-all
+            at 1350ms source quota for 2s
+            at 2600ms zk-restore announced down 300ms
             """);
 
     /** Has only these plans. */

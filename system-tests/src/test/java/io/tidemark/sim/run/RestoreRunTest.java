@@ -91,7 +91,8 @@ final class RestoreRunTest {
         "CONTROLLERS_IN_NO_MARK, RESTORE_LEAVES_GAP, RestoreNoticed",
         "TWICE, ANNOUNCED_EPOCH_IS_STORED, RestoreNoticed",
         "ADOPTION, ADOPTION_LEAVES_GAP, OneLeader",
-        "INHERITED_COMMIT, INHERITED_COMMIT_IS_RECORDED, InSyncHolds"
+        "INHERITED_COMMIT, INHERITED_COMMIT_IS_RECORDED, InSyncHolds",
+        "MIRROR_SKIPS, RESTART_IS_RECORDED, InSyncHolds"
     })
     void shouldNeedEachMechanism(RestoreSequence sequence, SafetyRule rule, String invariant) {
         long seed = LongStream.rangeClosed(1, 30)

@@ -1,6 +1,7 @@
 package io.tidemark.core.log.cleaner.internal;
 
 import io.tidemark.core.log.internal.DeletedBound;
+import io.tidemark.core.log.internal.LogRestart;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -35,6 +36,14 @@ public interface LogDeletions {
 
     /** A volatile write. The log makes the bound durable before any start offset that it takes from now on. */
     default void deletedBound(DeletedBound bound) {}
+
+    /** For an election that has only the disks to go by. It outlasts appends and truncations. */
+    default LogRestart lastRestart() {
+        return LogRestart.NONE;
+    }
+
+    /** Sets {@link #lastRestart()}, durably. One caller at a time. Waits for the disk, and fails as the log does. */
+    default void recordRestart(LogRestart latest) {}
 
     /** From now on tombstones wait for other replicas, and they and markers wait at most this long. */
     default void awaitReplicas(Duration maxWait) {}
