@@ -51,49 +51,38 @@ record SavedState(Progress progress, @Nullable Base base) {
 
     /** Null if they differ too much. */
     private static @Nullable Delta difference(Base base, List<Run> runs) {
-        List<Run> before = base.runs().unpack();
-        int elapsedMs = elapsedMs(before, runs);
+        int elapsedMs = elapsedMs(base, runs);
+        PackedRuns.Cursor before = new PackedRuns.Cursor(base.runs());
         BitSet dropped = new BitSet();
-        dropped.set(0, before.size());
         List<Run> added = new ArrayList<>();
-        int index = 0;
+        int undecided = 0;
         for (Run run : runs) {
-            index = find(before, index, run);
-            if (later(before.get(index), elapsedMs).equals(run)) {
-                dropped.clear(index);
+            if (before.find(run) && run.delayMs() == Math.max(0, before.delayMs() - elapsedMs)) {
+                dropped.set(undecided, before.index());
+                undecided = before.index() + 1;
             } else {
                 added.add(run);
             }
         }
+        before.seek(Long.MAX_VALUE);
+        int baseRuns = before.index() + 1;
+        dropped.set(undecided, baseRuns);
         PackedRuns packed = PackedRuns.of(added);
         int maxBytes = Math.max(SMALL_BYTES, base.runs().packed().size() / ADDED_DIVISOR);
-        return dropped.cardinality() > before.size() / 2 || packed.packed().size() > maxBytes
+        return dropped.cardinality() > baseRuns / 2 || packed.packed().size() > maxBytes
                 ? null
                 : new Delta(base.id(), new Bytes(dropped.toByteArray()), elapsedMs, packed);
     }
 
     /** By the first run that still waits. A wrong guess only makes the difference large. */
-    private static int elapsedMs(List<Run> before, List<Run> runs) {
-        int index = 0;
+    private static int elapsedMs(Base base, List<Run> runs) {
+        PackedRuns.Cursor before = new PackedRuns.Cursor(base.runs());
         for (Run run : runs) {
-            index = find(before, index, run);
-            int elapsedMs = before.get(index).delayMs() - run.delayMs();
-            if (run.delayMs() > 0
-                    && elapsedMs >= 0
-                    && later(before.get(index), elapsedMs).equals(run)) {
-                return elapsedMs;
+            if (run.delayMs() > 0 && before.find(run) && before.delayMs() >= run.delayMs()) {
+                return before.delayMs() - run.delayMs();
             }
         }
         return Integer.MAX_VALUE;
-    }
-
-    /** The index of the next run that does not begin before the wanted one, or else of the last. */
-    private static int find(List<Run> runs, int from, Run wanted) {
-        int index = from;
-        while (index < runs.size() - 1 && runs.get(index).first() < wanted.first()) {
-            index++;
-        }
-        return index;
     }
 
     private static Run later(Run run, int elapsedMs) {
