@@ -82,7 +82,7 @@ public interface SharePort {
     /**
      * The outcome in one partition; null means success.
      *
-     * @param batches whole batches, each with at least one acquired record
+     * @param batches each with at least one acquired record; the others may be left out
      */
     record Part(
             PartitionId partition,

@@ -172,12 +172,12 @@ final class ExchangePart {
         return Objects.requireNonNull(Objects.requireNonNull(source).edit());
     }
 
-    /** After {@link #conclude}, without the lock. The batches are copied only if they are not adjacent. */
+    /** After {@link #conclude}, without the lock. Adjacent batches that go as they are stored are not copied. */
     SharePort.Part result() {
         List<ByteBuffer> slices = new ArrayList<>();
         List<Acquired> ranges = new ArrayList<>();
         for (Piece piece : pieces) {
-            slices.addAll(piece.read().slices(piece.acquired().batches()));
+            slices.addAll(SentBatches.of(piece.read(), piece.acquired()));
             ranges.addAll(piece.acquired().ranges());
         }
         return new SharePort.Part(id, fetchError, acknowledgeError, joined(slices), ranges);
