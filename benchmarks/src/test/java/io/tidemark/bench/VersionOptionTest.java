@@ -9,6 +9,7 @@ import io.tidemark.bench.logs.LogCompare;
 import io.tidemark.bench.mirror.MirrorCompare;
 import io.tidemark.bench.opening.LogOpen;
 import io.tidemark.bench.pauses.LogPauses;
+import io.tidemark.bench.queues.QueueCompare;
 import io.tidemark.bench.silence.SilenceCompare;
 import io.tidemark.bench.tiering.TieringCompare;
 import java.io.PrintWriter;
@@ -28,6 +29,7 @@ final class VersionOptionTest {
                 LogOpen.class,
                 LogPauses.class,
                 MirrorCompare.class,
+                QueueCompare.class,
                 SilenceCompare.class,
                 TieringCompare.class
             })

@@ -14,10 +14,8 @@ import io.tidemark.client.queue.QueueRecord;
 import io.tidemark.client.typed.Serdes;
 import io.tidemark.client.typed.TypedProducer;
 import io.tidemark.model.TopicNames;
-import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -34,16 +32,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tidemark's workers on three broker processes, which restart and die. It prints the times that it measures. */
+/** Tidemark's workers on three broker processes, which restart in turn. benchmarks/queues kills them, and measures the pause. */
 @Tag("slow")
 @Tag("alone")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class QueueFailoverIT {
-    private static final int KILLS = Integer.getInteger("tidemark.kills", 5);
-
     private static LocalCluster cluster;
     private static Admin admin;
     private static TypedProducer<String, String> producer;
@@ -97,53 +91,6 @@ final class QueueFailoverIT {
         }
         System.out.println("rolling restart: " + produced + " records, " + delivered.size() + " deliveries");
         assertThat(delivered).doesNotHaveDuplicates();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldConfirmAnAcceptWithinASecondOfItsLeadersKill(boolean coordinates) {
-        String topic = "kills-" + coordinates;
-        create(topic, 1);
-        List<Long> timesMs = new ArrayList<>();
-        List<Long> writesMs = new ArrayList<>();
-        try (Worker worker = new Worker(topic)) {
-            for (int round = 0; round < KILLS; round++) {
-                // Leaderships may move back to a broker that has just returned.
-                int victim = patiently().until(() -> placeLeader(topic, coordinates), id -> id > 0);
-                produce(topic, 3_000);
-                producer.flush();
-                patiently().pollInterval(Duration.ofMillis(2)).until(() -> delivered.size() > produced - 2_800);
-
-                long killedNs = System.nanoTime();
-                cluster.kill(Integer.toString(victim));
-                CompletableFuture<Long> confirmedNs = new CompletableFuture<>();
-                worker.nextConfirmation = confirmedNs;
-                // The control: what the election alone costs on this machine.
-                produce(topic, 1);
-                producer.flush();
-                writesMs.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs));
-                timesMs.add(TimeUnit.NANOSECONDS.toMillis(
-                        confirmedNs.orTimeout(1, TimeUnit.MINUTES).join() - killedNs));
-
-                restart(Integer.toString(victim), topic);
-                awaitAll(worker);
-            }
-        }
-        System.out.println("from the kill of a leader" + (coordinates ? " and coordinator" : "")
-                + " to an accept, in ms: " + timesMs + "; to a write: " + writesMs);
-        assertThat(delivered).doesNotHaveDuplicates();
-        assertThat(timesMs.stream().sorted().toList().get(KILLS / 2)).isLessThan(1_000);
-    }
-
-    /** The leader if it is in place, otherwise -1. */
-    private static int placeLeader(String topic, boolean coordinates) {
-        int coordinator = partitions(TopicNames.OFFSETS).get(0).leader();
-        int wanted = coordinates ? coordinator : coordinator % 3 + 1;
-        if (partitions(topic).get(0).leader() == wanted) {
-            return wanted;
-        }
-        admin.transferLeader(new TopicPartition(topic, 0), wanted).join();
-        return -1;
     }
 
     private static void restart(String broker, String topic) {
@@ -213,8 +160,6 @@ final class QueueFailoverIT {
         private final CompletableFuture<Void> done;
         private volatile boolean isClosed;
 
-        /** Gets the time at which records of a later poll are confirmed. */
-        private volatile CompletableFuture<Long> nextConfirmation = new CompletableFuture<>();
 
         Worker(String topic) {
             done = inThread(() -> work(topic));
@@ -223,14 +168,10 @@ final class QueueFailoverIT {
         private void work(String topic) {
             try (QueueConsumer<String, String> queue = open(topic)) {
                 while (!isClosed) {
-                    CompletableFuture<Long> confirmation = nextConfirmation;
                     List<QueueRecord<String, String>> records = queue.poll(Duration.ofMillis(500));
                     records.forEach(record -> delivered.add(record.value()));
                     records.forEach(queue::accept);
                     queue.commit();
-                    if (!records.isEmpty()) {
-                        confirmation.complete(System.nanoTime());
-                    }
                 }
             }
         }

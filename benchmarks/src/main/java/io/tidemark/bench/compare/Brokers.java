@@ -80,6 +80,11 @@ public final class Brokers {
         return contender.betweenDeaths();
     }
 
+    /** For Tidemark's own client. */
+    public String bootstrap() {
+        return contender.address(true).bootstrap();
+    }
+
     public String kafkaBootstrap() {
         return contender.address(false).bootstrap();
     }
@@ -94,7 +99,7 @@ public final class Brokers {
     public String command(String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("env", "TIDEMARK_PROFILE=none", launcher.toString()));
         command.addAll(List.of(words));
-        command.addAll(List.of("--bootstrap", contender.address(true).bootstrap()));
+        command.addAll(List.of("--bootstrap", bootstrap()));
         tool.run("command", command, COMMAND_LIMIT);
         return Files.readString(tool.output("command"));
     }

@@ -85,12 +85,18 @@ public final class Site {
     /** @param configs KEY=VALUE. The first partition's leader is broker 1 */
     public Topic create(String name, int partitions, int replicas, List<String> configs)
             throws ExecutionException, InterruptedException {
+        return create(name, partitions, replicas, 1, configs);
+    }
+
+    /** @param leader of the first partition */
+    public Topic create(String name, int partitions, int replicas, int leader, List<String> configs)
+            throws ExecutionException, InterruptedException {
         Map<Integer, List<Integer>> assignment = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             assignment.put(
                     partition,
                     IntStream.range(partition, partition + replicas)
-                            .mapToObj(index -> index % 3 + 1)
+                            .mapToObj(index -> (index + leader - 1) % 3 + 1)
                             .toList());
         }
         Map<String, String> all = new HashMap<>(Map.of(

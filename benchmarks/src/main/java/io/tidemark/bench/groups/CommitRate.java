@@ -2,10 +2,11 @@ package io.tidemark.bench.groups;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Acknowledged commits per second, of groups with one member each. */
-record CommitRate(Testbed testbed, String system, int rounds, Duration round) {
+record CommitRate(Testbed testbed, Consumer<Figure> report, String system, int rounds, Duration round) {
     static final int MANY = 32;
 
     /** Many groups go first, because they warm up the compilers sooner. */
@@ -29,7 +30,7 @@ record CommitRate(Testbed testbed, String system, int rounds, Duration round) {
             long before = commits(members);
             testbed.sleepUntil(beganNs + round.toNanos());
             double perSecond = (commits(members) - before) * 1e9 / (testbed.clock.monotonicNs() - beganNs);
-            testbed.report.accept(new Figure(row, system, perSecond));
+            report.accept(new Figure(row, system, perSecond));
         }
         Member.stop(members);
     }

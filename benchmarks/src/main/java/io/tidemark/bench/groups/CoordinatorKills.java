@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartitionInfo;
 
@@ -15,6 +16,7 @@ final class CoordinatorKills {
     private static final Duration AFTERMATH = Duration.ofSeconds(6);
 
     private final Testbed testbed;
+    private final Consumer<Figure> report;
     private final String system;
     /** Both by the id of the broker that coordinates them, less one. */
     private final List<Group> classic = new ArrayList<>();
@@ -50,8 +52,9 @@ final class CoordinatorKills {
         }
     }
 
-    CoordinatorKills(Testbed testbed, String system) {
+    CoordinatorKills(Testbed testbed, Consumer<Figure> report, String system) {
         this.testbed = testbed;
+        this.report = report;
         this.system = system;
     }
 
@@ -131,6 +134,6 @@ final class CoordinatorKills {
     }
 
     private void report(GroupRow row, double value) {
-        testbed.report.accept(new Figure(row, system, value));
+        report.accept(new Figure(row, system, value));
     }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -166,33 +167,34 @@ public final class GroupCompare implements Callable<Integer> {
         brokers.start();
         try (PrintWriter file = new PrintWriter(
                         Files.newBufferedWriter(run.resolve(FIGURES), StandardOpenOption.APPEND), true);
-                Testbed testbed = new Testbed(brokers, clock, figure -> {
-                    file.println(figure.line());
-                    System.err.printf("groups: %s: %s: %.0f%n", figure.series(), figure.row().title, figure.value());
-                })) {
+                Testbed testbed = new Testbed(brokers, clock)) {
+            Consumer<Figure> report = figure -> {
+                file.println(figure.line());
+                System.err.printf("groups: %s: %s: %.0f%n", figure.series(), figure.row().title, figure.value());
+            };
             testbed.prepare();
             if (transactions) {
-                new TransactionRate(testbed, system, rounds).measure(Duration.ofSeconds(warmUpSeconds));
+                new TransactionRate(testbed, report, system, rounds).measure(Duration.ofSeconds(warmUpSeconds));
                 if (withCommits) {
-                    new CommitRate(testbed, system, rounds, Duration.ofSeconds(2))
+                    new CommitRate(testbed, report, system, rounds, Duration.ofSeconds(2))
                             .measure(Duration.ofSeconds(warmUpSeconds).dividedBy(2));
                 }
             } else {
-                measureGroups(each, testbed, system);
+                measureGroups(each, testbed, report, system);
             }
         }
         brokers.remove();
     }
 
-    private void measureGroups(Part each, Testbed testbed, String system) throws Exception {
+    private void measureGroups(Part each, Testbed testbed, Consumer<Figure> report, String system) throws Exception {
         if (each != Part.LOAD && kills > 0) {
-            new CoordinatorKills(testbed, system).measure(kills);
+            new CoordinatorKills(testbed, report, system).measure(kills);
         }
         if (each != Part.LOAD && rounds > 0) {
-            new CommitRate(testbed, system, rounds, Duration.ofSeconds(2)).measure(Duration.ofSeconds(quick ? 1 : 25));
+            new CommitRate(testbed, report, system, rounds, Duration.ofSeconds(2)).measure(Duration.ofSeconds(quick ? 1 : 25));
         }
         if (each == Part.LOAD && rounds > 0) {
-            new LoadTime(testbed).measure(fewGroups(), quick ? 0 : Testbed.BROKERS, rounds);
+            new LoadTime(testbed, report).measure(fewGroups(), quick ? 0 : Testbed.BROKERS, rounds);
         }
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.bench.groups;
 import java.util.stream.Stream;
 
 /** Chooses the names of groups so that a given partition of the offsets topic stores them. Pure. */
-final class GroupNames {
+public final class GroupNames {
     /** The default of both systems. */
     static final int PARTITIONS = 50;
 
@@ -16,7 +16,7 @@ final class GroupNames {
                 .filter(name -> Math.abs(name.hashCode() % PARTITIONS) == partition);
     }
 
-    static String first(int partition, String prefix) {
+    public static String first(int partition, String prefix) {
         return in(partition, prefix).findFirst().orElseThrow();
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /** How long a new leader of Tidemark takes to load a partition of the offsets topic: one with few groups, and one with many. */
-record LoadTime(Testbed testbed) {
+record LoadTime(Testbed testbed, Consumer<Figure> report) {
     static final int GROWTH = 10;
 
     private static final int IN_FLIGHT = 100;
@@ -33,7 +34,7 @@ record LoadTime(Testbed testbed) {
             for (Shard shard : shards) {
                 List<Figure> figures = move(shard);
                 if (round >= 0) {
-                    figures.forEach(testbed.report);
+                    figures.forEach(report);
                 }
             }
         }

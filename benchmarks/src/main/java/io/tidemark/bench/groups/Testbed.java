@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
@@ -21,30 +20,28 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** A running cluster, and the administrative calls that the measurements share. */
-final class Testbed implements AutoCloseable {
+public final class Testbed implements AutoCloseable {
     static final String TOPIC = "records";
     static final int TOPIC_PARTITIONS = 10;
     static final String OFFSETS_TOPIC = "__consumer_offsets";
-    static final int BROKERS = 3;
+    public static final int BROKERS = 3;
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    final Brokers brokers;
-    final Clock clock;
-    final Admin admin;
-    final Consumer<Figure> report;
+    public final Brokers brokers;
+    public final Clock clock;
+    public final Admin admin;
 
-    Testbed(Brokers brokers, Clock clock, Consumer<Figure> report) {
+    public Testbed(Brokers brokers, Clock clock) {
         this.brokers = brokers;
         this.clock = clock;
-        this.report = report;
         // The default backoff of 100 ms would hide a load that takes less. Members keep the default.
         admin = Admin.create(Map.of(
                 "bootstrap.servers", brokers.kafkaBootstrap(), "retry.backoff.ms", "5", "retry.backoff.max.ms", "5"));
     }
 
     /** Creates the topic that groups read, and has the offsets topic created. */
-    void prepare() throws Exception {
+    public void prepare() throws Exception {
         admin.createTopics(List.of(new NewTopic(TOPIC, TOPIC_PARTITIONS, (short) BROKERS)))
                 .all()
                 .get();
@@ -52,7 +49,7 @@ final class Testbed implements AutoCloseable {
         awaitInSync();
     }
 
-    List<TopicPartitionInfo> offsetsPartitions() throws ExecutionException, InterruptedException {
+    public List<TopicPartitionInfo> offsetsPartitions() throws ExecutionException, InterruptedException {
         var topics =
                 admin.describeTopics(List.of(OFFSETS_TOPIC)).allTopicNames().get();
         return Objects.requireNonNull(topics.get(OFFSETS_TOPIC)).partitions();
@@ -87,7 +84,7 @@ final class Testbed implements AutoCloseable {
         });
     }
 
-    void await(String what, int intervalMs, Callable<Boolean> condition) throws Exception {
+    public void await(String what, int intervalMs, Callable<Boolean> condition) throws Exception {
         long deadlineNs = clock.monotonicNs() + PATIENCE.toNanos();
         while (!holds(condition)) {
             if (clock.monotonicNs() > deadlineNs) {
@@ -108,7 +105,7 @@ final class Testbed implements AutoCloseable {
         }
     }
 
-    void sleepUntil(long atNs) {
+    public void sleepUntil(long atNs) {
         for (long nowNs = clock.monotonicNs(); nowNs < atNs; nowNs = clock.monotonicNs()) {
             LockSupport.parkNanos(atNs - nowNs);
         }

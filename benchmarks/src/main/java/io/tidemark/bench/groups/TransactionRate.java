@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -28,6 +29,7 @@ final class TransactionRate {
     private static final Duration ROUND = Duration.ofSeconds(4);
 
     private final Testbed testbed;
+    private final Consumer<Figure> report;
     private final String system;
     private final int rounds;
     private final Recorder commitUs = new Recorder(3);
@@ -36,8 +38,9 @@ final class TransactionRate {
 
     private record Load(int producers, GroupRow rate, GroupRow p50, GroupRow p99) {}
 
-    TransactionRate(Testbed testbed, String system, int rounds) {
+    TransactionRate(Testbed testbed, Consumer<Figure> report, String system, int rounds) {
         this.testbed = testbed;
+        this.report = report;
         this.system = system;
         this.rounds = rounds;
     }
@@ -92,10 +95,10 @@ final class TransactionRate {
         Histogram round = commitUs.getIntervalHistogram();
         double perSecond = round.getTotalCount() * 1e9 / (testbed.clock.monotonicNs() - beganNs);
         throwIfFailed(producers);
-        testbed.report.accept(new Figure(load.rate, system, perSecond));
+        report.accept(new Figure(load.rate, system, perSecond));
         if (round.getTotalCount() > 0) {
-            testbed.report.accept(new Figure(load.p50, system, (double) round.getValueAtPercentile(50)));
-            testbed.report.accept(new Figure(load.p99, system, (double) round.getValueAtPercentile(99)));
+            report.accept(new Figure(load.p50, system, (double) round.getValueAtPercentile(50)));
+            report.accept(new Figure(load.p99, system, (double) round.getValueAtPercentile(99)));
         }
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What QueueFailoverIT measures, in simulated time: this counts the timers and round trips, whatever the machine's load. */
+/** The failover that benchmarks/queues measures, in simulated time: this counts the timers and round trips, whatever the machine's load. */
 final class QueueFailoverTest implements QueueMember.Owner {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String QUEUE = "workers";

@@ -1,0 +1,2 @@
+/** Queues beside Kafka's share groups (benchmarks/queues.md). */
+package io.tidemark.bench.queues;
