@@ -21,7 +21,7 @@ import org.apache.kafka.common.errors.RetriableException;
 
 /** A running cluster, and the administrative calls that the measurements share. */
 public final class Testbed implements AutoCloseable {
-    static final String TOPIC = "records";
+    public static final String TOPIC = "records";
     static final int TOPIC_PARTITIONS = 10;
     static final String OFFSETS_TOPIC = "__consumer_offsets";
     public static final int BROKERS = 3;

@@ -31,9 +31,13 @@ final class Cluster {
     private int names;
 
     Cluster(Sites sites, String system) throws Exception {
-        // The cases place the leaders themselves.
         site = sites.start(
-                system, List.of("group.share.min.heartbeat.interval.ms=1000", "auto.leader.rebalance.enable=false"));
+                system,
+                List.of(
+                        "group.share.min.heartbeat.interval.ms=1000",
+                        "auto.create.topics.enable=false",
+                        // The cases place the leaders themselves.
+                        "auto.leader.rebalance.enable=false"));
         testbed = new Testbed(site.brokers, site.clock);
         testbed.prepare();
     }
@@ -98,9 +102,13 @@ final class Cluster {
         return killNs;
     }
 
-    /** Returns when it is in sync everywhere, and leads what it did at first. */
     void restart(int broker) throws Exception {
         site.brokers.restart(broker);
+        balance();
+    }
+
+    /** Returns when each broker is in sync everywhere, and leads what it did at first. */
+    void balance() throws Exception {
         testbed.await("all replicas to be in sync", 200, () -> partitions()
                 .allMatch(each -> each.isr().size() == each.replicas().size()));
         testbed.await("the preferred leaders", 200, () -> {

@@ -1,6 +1,8 @@
 package io.tidemark.bench.queues;
 
+import io.tidemark.bench.groups.Testbed;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -9,7 +11,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Commits an offset of a consumer group every few milliseconds, and times each commit. */
+/** The only member of a consumer group. It commits an offset every few milliseconds, and times each commit. */
 final class Committer implements Scope.Resource {
     private static final Duration PAUSE = Duration.ofMillis(5);
 
@@ -19,26 +21,31 @@ final class Committer implements Scope.Resource {
     private final Repeater thread;
     private long offset;
 
-    Committer(Jobs jobs, int shard) {
-        Cluster cluster = jobs.cluster;
+    Committer(Cluster cluster, int shard) {
         // The default backoffs would hide a load that takes less than they do.
         Map<String, Object> config = Map.of(
                 "bootstrap.servers", cluster.site.brokers.kafkaBootstrap(),
                 "group.id", cluster.newGroupIn(shard),
                 "enable.auto.commit", false,
+                "max.poll.interval.ms", 3_600_000,
                 "retry.backoff.ms", 20,
                 "retry.backoff.max.ms", 20);
         var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        thread = new Repeater("committer", () -> commit(jobs, consumer), consumer::close);
+        consumer.subscribe(List.of(Testbed.TOPIC));
+        thread = new Repeater("committer", () -> commit(cluster, consumer), consumer::close);
     }
 
-    private void commit(Jobs jobs, KafkaConsumer<byte[], byte[]> consumer) {
-        long beganNs = jobs.cluster.nowNs();
-        consumer.commitSync(Map.of(new TopicPartition(jobs.topic, 0), new OffsetAndMetadata(offset++)));
-        long endedNs = jobs.cluster.nowNs();
+    private void commit(Cluster cluster, KafkaConsumer<byte[], byte[]> consumer) {
+        if (consumer.assignment().isEmpty()) {
+            consumer.poll(Worker.POLL);
+            return;
+        }
+        long beganNs = cluster.nowNs();
+        consumer.commitSync(Map.of(new TopicPartition(Testbed.TOPIC, 0), new OffsetAndMetadata(offset++)));
+        long endedNs = cluster.nowNs();
         latenciesNs.recordValue(endedNs - beganNs);
         recovery.onSuccess(beganNs, endedNs);
-        jobs.cluster.sleep(PAUSE);
+        cluster.sleep(PAUSE);
     }
 
     void beginWindow() {

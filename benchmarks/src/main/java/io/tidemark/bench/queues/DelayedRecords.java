@@ -28,6 +28,7 @@ final class DelayedRecords {
     }
 
     void measure() throws Exception {
+        cluster.balance();
         try (Admin admin = cluster.nativeClient().admin();
                 Scope scope = new Scope()) {
             List<Integer> shards = cluster.shardsOf(1).subList(0, 2);
@@ -36,18 +37,19 @@ final class DelayedRecords {
             // Every second record, so that no two of them share a run.
             LongPredicate isDelayed = offset -> offset % 2 == 0 && offset / 2 < delayedInEach;
             Members members = scope.add(new Members(jobs, MEMBERS, () -> JavaWorker.releasing(isDelayed, jobs, queue)));
-            Committer beside = scope.add(new Committer(jobs, shards.get(0)));
-            try (Committer elsewhere = new Committer(jobs, cluster.shardsOf(2).get(0))) {
+            Committer beside = scope.add(new Committer(cluster, shards.get(0)));
+            try (Committer elsewhere = new Committer(cluster, cluster.shardsOf(2).get(0))) {
                 members.resume();
                 jobs.write(2 * delayedInEach * partitions);
                 awaitOnlyDelayed(admin, queue, members);
+                awaitCommits(members, beside, elsewhere);
                 Plan alone = new Plan(List.of(cluster), plan.rounds(), plan.warmUp(), plan.isQuick());
                 alone.alternate(
                         plan.warmUp().dividedBy(6),
                         scores,
                         (same, unused) -> round -> commits(jobs, members, beside, elsewhere, round));
             }
-            Committer apart = scope.add(new Committer(jobs, shards.get(1)));
+            Committer apart = scope.add(new Committer(cluster, shards.get(1)));
             for (int broker = 1; broker <= Math.min(plan.rounds(), Testbed.BROKERS); broker++) {
                 moveTo(broker, shards, admin);
                 failover(broker, jobs, members, beside, apart);

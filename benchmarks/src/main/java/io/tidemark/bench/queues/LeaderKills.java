@@ -25,6 +25,7 @@ record LeaderKills(Plan plan, Scores scores) {
     }
 
     private void kill(Cluster cluster, int victim) throws Exception {
+        cluster.balance();
         cluster.awaitKillable(victim);
         try (Scope scope = new Scope()) {
             Jobs jobs = scope.add(new Jobs(cluster, 1, victim, 1000));
