@@ -19,21 +19,24 @@ public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choic
      * settings. An empty start or topic, or a limit of 0, was removed on purpose.
      *
      * @param principal who last named the topic, or enabled copies of records
+     * @param host from which the principal did so
      */
     public record Choices(
             @Nullable String start,
             @Nullable String topic,
             @Nullable String principal,
+            @Nullable String host,
             @Nullable Boolean copiesRecord,
             @Nullable Boolean readsCommitted,
             @Nullable Integer deliveryLimit) {
-        public static final Choices ABSENT = new Choices(null, null, null, null, null, null);
+        public static final Choices ABSENT = new Choices(null, null, null, null, null, null, null);
 
         SharePolicy appliedTo(SharePolicy stored) {
-            DeadLetters old = Objects.requireNonNullElse(stored.deadLetters(), new DeadLetters("", "", false));
+            DeadLetters old = Objects.requireNonNullElse(stored.deadLetters(), new DeadLetters("", "", "", false));
             DeadLetters next = new DeadLetters(
                     Objects.requireNonNullElse(topic, old.topic()),
                     Objects.requireNonNullElse(principal, old.principal()),
+                    Objects.requireNonNullElse(host, old.host()),
                     Objects.requireNonNullElse(copiesRecord, old.copiesRecord()));
             return new SharePolicy(
                     Objects.requireNonNullElse(start, stored.start()),

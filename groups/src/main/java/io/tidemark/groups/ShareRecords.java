@@ -80,7 +80,12 @@ public final class ShareRecords {
     }
 
     static long sizeOf(@Nullable DeadLetters target) {
-        return target == null ? 0 : 8 + GroupRecord.sizeOf(target.topic()) + GroupRecord.sizeOf(target.principal());
+        return target == null
+                ? 0
+                : 8
+                        + GroupRecord.sizeOf(target.topic())
+                        + GroupRecord.sizeOf(target.principal())
+                        + GroupRecord.sizeOf(target.host());
     }
 
     static long sizeOf(PackedRuns runs) {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 final class ShareGroupTest {
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final TopicPartition NAMED = new TopicPartition("orders", 0);
-    private static final DeadLetters TARGET = new DeadLetters("dlq.orders", "ann", true);
+    private static final DeadLetters TARGET = new DeadLetters("dlq.orders", "ann", "10.0.0.1", true);
     private static final Run DEAD =
             new Run(7, 8, 5, Status.DEAD, 0, "", new ShareState.Dead(ShareState.Cause.REJECTED, TARGET));
     private static final ShareState BUSY = new ShareState(
@@ -306,15 +306,15 @@ final class ShareGroupTest {
         Claimed claimed = claim();
         assertThat(claimed.policy()).isEqualTo(new SharePolicy("earliest", null));
 
-        choices = new Choices("latest", "dlq.orders", "ann", true, true, 9);
+        choices = new Choices("latest", "dlq.orders", "ann", "10.0.0.1", true, true, 9);
         assertThat(save(claimed, 1, BUSY)).isEqualTo(new Saved(new SharePolicy("latest", TARGET, true, 9), false));
         choices = Choices.ABSENT;
         failOver();
         assertThat(claim().policy()).isEqualTo(new SharePolicy("latest", TARGET, true, 9));
 
-        choices = new Choices("", "", null, null, null, null);
+        choices = new Choices("", "", null, null, null, null, null);
         assertThat(claim().policy()).isEqualTo(new SharePolicy("earliest", null, true, 9));
-        choices = new Choices(null, null, null, null, false, 0);
+        choices = new Choices(null, null, null, null, null, false, 0);
         assertThat(claim().policy()).isEqualTo(new SharePolicy("earliest", null));
     }
 

@@ -20,7 +20,8 @@ public record SharePolicy(String start, @Nullable DeadLetters deadLetters, boole
      * A dead-letter topic.
      *
      * @param principal who named the topic, and whose rights a copy needs; empty if no ACLs applied
+     * @param host from which the principal did so; the ACLs for that address apply
      * @param copiesRecord false if a dead letter has only the headers that describe the failure
      */
-    public record DeadLetters(String topic, String principal, boolean copiesRecord) {}
+    public record DeadLetters(String topic, String principal, String host, boolean copiesRecord) {}
 }

@@ -64,6 +64,7 @@ public final class ShareMapper {
         return StoredDeadLetters.newBuilder()
                 .setTopic(target.topic())
                 .setPrincipal(target.principal())
+                .setHost(target.host())
                 .setCopiesRecord(target.copiesRecord())
                 .build();
     }
@@ -87,7 +88,7 @@ public final class ShareMapper {
     }
 
     private static DeadLetters fromWire(StoredDeadLetters wire) {
-        return new DeadLetters(wire.getTopic(), wire.getPrincipal(), wire.getCopiesRecord());
+        return new DeadLetters(wire.getTopic(), wire.getPrincipal(), wire.getHost(), wire.getCopiesRecord());
     }
 
     static List<EpochStart> epochs(StoredShareState wire) {

@@ -69,7 +69,7 @@ final class RandomSharePartitionTest {
             this.rules = rules;
             settings = new ShareSettings(
                     8_000, 2 + random.nextInt(5), 5 + random.nextInt(40), 700 * random.nextInt(2), 2_000, false, true);
-            target = random.nextBoolean() ? new DeadLetters("dlq.jobs", "", true) : null;
+            target = random.nextBoolean() ? new DeadLetters("dlq.jobs", "", "", true) : null;
             model = new RecordModel(settings, target);
             partition = new SharePartition(ShareState.startingAt(0), settings, target, rules, nowMs);
             long first = 0;

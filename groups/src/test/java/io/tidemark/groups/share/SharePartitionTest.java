@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class SharePartitionTest {
     private static final Holder A = new Holder("a", false);
     private static final Holder B = new Holder("b", false);
-    private static final DeadLetters TARGET = new DeadLetters("dlq.jobs", "", true);
+    private static final DeadLetters TARGET = new DeadLetters("dlq.jobs", "", "", true);
 
     private List<Batch> log = List.of(new Batch(0, 99, 0, true));
     private SharePartition partition = claim(ShareState.startingAt(0));
@@ -166,7 +166,7 @@ final class SharePartitionTest {
 
     @Test
     void shouldMoveDeadRunsToANewTargetButNeverDropThem() {
-        DeadLetters other = new DeadLetters("dlq.other", "ops", false);
+        DeadLetters other = new DeadLetters("dlq.other", "ops", "", false);
         fetch(A, 1);
         acknowledge(A, 0, 0, REJECT);
 

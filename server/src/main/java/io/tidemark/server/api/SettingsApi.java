@@ -64,8 +64,9 @@ public final class SettingsApi {
         SettingsChange checked;
         try {
             checkId(group);
-            checked = groups.toStore(
-                    group, change, caller.isRestricted() ? caller.principal().name() : "");
+            checked = caller.isRestricted()
+                    ? groups.toStore(group, change, caller.principal().name(), caller.host())
+                    : groups.toStore(group, change, "", "");
         } catch (SettingRefusal e) {
             audit.accept(e.error());
             throw e;

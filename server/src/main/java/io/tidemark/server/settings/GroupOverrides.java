@@ -73,6 +73,7 @@ public final class GroupOverrides {
     public static SortedMap<String, String> visible(Map<String, String> stored) {
         SortedMap<String, String> overrides = new TreeMap<>(stored);
         overrides.remove(QueueKeys.PRINCIPAL);
+        overrides.remove(QueueKeys.HOST);
         overrides.values().removeIf(String::isEmpty);
         return overrides;
     }
@@ -112,12 +113,14 @@ public final class GroupOverrides {
      * The change as it is stored.
      *
      * @param principal who makes it; empty if no ACLs apply to the caller
+     * @param host the caller's IP address
      */
-    public SettingsChange toStore(String group, SettingsChange change, String principal) throws SettingRefusal {
+    public SettingsChange toStore(String group, SettingsChange change, String principal, String host)
+            throws SettingRefusal {
         // Kafka's AlterConfigs unsets every key, also for groups that are no queues.
         boolean replacesAll = change.unset().containsAll(KEYS);
         return QueueKeys.forCoordinator(
-                checked(change), principal, name -> !replacesAll || of(group).containsKey(name));
+                checked(change), principal, host, name -> !replacesAll || of(group).containsKey(name));
     }
 
     /** The change with its values as they are stored. */

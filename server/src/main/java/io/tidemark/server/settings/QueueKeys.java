@@ -23,6 +23,9 @@ final class QueueKeys {
     /** Stored beside the dead-letter topic. No client can set or see it. */
     static final String PRINCIPAL = "errors.deadletterqueue.principal";
 
+    /** The address from which that principal called; as hidden as it is. */
+    static final String HOST = "errors.deadletterqueue.host";
+
     private static final String SESSION = "share.session.timeout.ms";
     private static final String HEARTBEAT = "share.heartbeat.interval.ms";
     private static final String LOCK = "share.record.lock.duration.ms";
@@ -112,6 +115,7 @@ final class QueueKeys {
                         START.given(overrides),
                         TOPIC.given(overrides),
                         overrides.get(PRINCIPAL),
+                        overrides.get(HOST),
                         copies == null ? null : Boolean.valueOf(copies),
                         isolation == null ? null : Boolean.valueOf(isolation.equals(READ_COMMITTED)),
                         chosenLimit(overrides)));
@@ -149,7 +153,8 @@ final class QueueKeys {
      *
      * @param isRemoved whether the change is meant to remove a key that it unsets
      */
-    static SettingsChange forCoordinator(SettingsChange change, String principal, Predicate<String> isRemoved) {
+    static SettingsChange forCoordinator(
+            SettingsChange change, String principal, String host, Predicate<String> isRemoved) {
         SortedMap<String, String> set = new TreeMap<>(change.set());
         SortedSet<String> unset = new TreeSet<>(change.unset());
         Stream.of(START.name(), TOPIC.name(), COPIES.name(), ISOLATION.name(), DELIVERIES)
@@ -157,9 +162,11 @@ final class QueueKeys {
                 .forEach(name -> set.putIfAbsent(name, ""));
         if ("".equals(set.get(TOPIC.name()))) {
             unset.add(PRINCIPAL);
+            unset.add(HOST);
         } else if (set.containsKey(TOPIC.name()) || Boolean.parseBoolean(set.get(COPIES.name()))) {
             // Enabling copies reveals the records, so it must not work with the rights of whoever named the topic.
             set.put(PRINCIPAL, principal);
+            set.put(HOST, host);
         }
         return new SettingsChange(set, unset);
     }

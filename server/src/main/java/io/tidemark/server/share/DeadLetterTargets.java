@@ -36,9 +36,11 @@ record DeadLetterTargets(ClusterView view, AclPolicy acls) {
         } catch (IllegalArgumentException e) {
             return Optional.of("the stored principal is invalid, so name the dead-letter topic again");
         }
+        Access read = Access.toTopic(Access.Operation.READ, source.topic());
+        Access write = Access.toTopic(Access.Operation.WRITE, target.topic());
         return acls.isExempt(principal)
                 ? Optional.empty()
-                : acls.objection(principal, Access.toTopic(Access.Operation.READ, source.topic()))
-                        .or(() -> acls.objection(principal, Access.toTopic(Access.Operation.WRITE, target.topic())));
+                : acls.objection(principal, target.host(), read)
+                        .or(() -> acls.objection(principal, target.host(), write));
     }
 }

@@ -70,10 +70,12 @@ final class SettingsApiTest {
             List<GroupSettingsStore.Outcome> outcomes = new ArrayList<>();
             SettingsChange change = new SettingsChange(new TreeMap<>(set), new TreeSet<>());
 
-            api.alterGroup(eve(Access.toGroup(Operation.ALTER_CONFIGS, "g")), "g", change, false, outcomes::add);
+            Caller caller = eve(Access.toGroup(Operation.ALTER_CONFIGS, "g")).from("10.0.0.1");
+            api.alterGroup(caller, "g", change, false, outcomes::add);
             groups.adopt(Map.of("g", stored.remove(0).change().set()));
 
             assertThat(groups.queue("g").choices().principal()).isEqualTo("eve");
+            assertThat(groups.queue("g").choices().host()).isEqualTo("10.0.0.1");
             assertThat(outcomes.get(0).overrides()).isEqualTo(set);
         }
     }

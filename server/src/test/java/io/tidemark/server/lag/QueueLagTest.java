@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class QueueLagTest {
     private static final ShareState.Dead DEAD =
-            new ShareState.Dead(ShareState.Cause.REJECTED, new SharePolicy.DeadLetters("dlq.orders", "", true));
+            new ShareState.Dead(ShareState.Cause.REJECTED, new SharePolicy.DeadLetters("dlq.orders", "", "", true));
 
     /** Ten unfinished records below 100. */
     private static final ShareState STATE = new ShareState(

@@ -102,16 +102,16 @@ final class GroupOverridesTest {
     void shouldTellARemovedDeadLetterTopicFromAnAbsentOne() throws SettingRefusal {
         String topic = "errors.deadletterqueue.topic.name";
         SettingsChange unsetAll = new SettingsChange(new TreeMap<>(), new TreeSet<>(GroupOverrides.KEYS));
-        assertThat(stock.toStore("g", unsetAll, "ann").set()).isEmpty();
+        assertThat(stock.toStore("g", unsetAll, "ann", "10.0.0.1").set()).isEmpty();
 
-        var named = stock.toStore("g", set(topic, "dlq.a"), "ann").appliedTo(Map.of());
+        var named = stock.toStore("g", set(topic, "dlq.a"), "ann", "10.0.0.1").appliedTo(Map.of());
         for (SettingsChange removal :
                 List.of(unsetAll, new SettingsChange(new TreeMap<>(), new TreeSet<>(List.of(topic))))) {
             stock.adopt(Map.of("g", named));
-            stock.adopt(Map.of("g", stock.toStore("g", removal, "ann").appliedTo(named)));
+            stock.adopt(Map.of("g", stock.toStore("g", removal, "ann", "10.0.0.1").appliedTo(named)));
 
             assertThat(stock.queue("g").choices())
-                    .isEqualTo(new QueueSettings.Choices(null, "", null, null, null, null));
+                    .isEqualTo(new QueueSettings.Choices(null, "", null, null, null, null, null));
             assertThat(stock.groups()).isEmpty();
             assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
         }
@@ -122,12 +122,12 @@ final class GroupOverridesTest {
         Map<String, String> chosen =
                 Map.of("share.isolation.level", "read_committed", "share.delivery.count.limit", "9");
         stock.adopt(Map.of("g", chosen));
-        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, true, 9));
+        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, null, true, 9));
 
         SettingsChange removal = new SettingsChange(new TreeMap<>(), new TreeSet<>(chosen.keySet()));
-        stock.adopt(Map.of("g", stock.toStore("g", removal, "ann").appliedTo(chosen)));
+        stock.adopt(Map.of("g", stock.toStore("g", removal, "ann", "10.0.0.1").appliedTo(chosen)));
 
-        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, false, 0));
+        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, null, false, 0));
         assertThat(stock.share("g")).isEqualTo(stock.share("h"));
         assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
     }

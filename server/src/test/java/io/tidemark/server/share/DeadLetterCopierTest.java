@@ -96,7 +96,7 @@ final class DeadLetterCopierTest {
     @Test
     void shouldReadNothingForATargetThatTakesNoRecords() {
         readError = ErrorCode.THROTTLED;
-        wake(new DeadLetters("dlq.jobs", "", false), 0, 1);
+        wake(new DeadLetters("dlq.jobs", "", "", false), 0, 1);
 
         assertThat(confirm())
                 .hasSize(2)
@@ -169,6 +169,32 @@ final class DeadLetterCopierTest {
         loops.advance(RETRY);
 
         assertThat(confirm()).hasSize(1);
+    }
+
+    @Test
+    void shouldApplyTheAclsOfTheHostFromWhichTheTopicWasNamed() {
+        Access read = Access.toTopic(Access.Operation.READ, "jobs");
+        Access write = Access.toTopic(Access.Operation.WRITE, "dlq.jobs");
+        append(0, 1, "v");
+        for (Access denied : List.of(read, write)) {
+            enforce(
+                    new Acl(Acl.Permission.ALLOW, "ann", read),
+                    new Acl(Acl.Permission.ALLOW, "ann", write),
+                    Acl.applicable(Acl.Permission.DENY, "ann", denied, "10.0.0.1"));
+            wake(target, 0, 0);
+            assertThat(stall()).contains("an ACL denies principal ann " + denied + " from 10.0.0.1");
+
+            enforce(
+                    Acl.applicable(Acl.Permission.ALLOW, "ann", read, "10.0.0.0/24"),
+                    Acl.applicable(Acl.Permission.ALLOW, "ann", write, "10.0.0.1"),
+                    Acl.applicable(Acl.Permission.DENY, "ann", denied, "10.0.0.2"));
+            loops.advance(RETRY);
+            assertThat(confirm()).hasSize(1);
+        }
+    }
+
+    private void enforce(Acl... entries) {
+        acls = new AclPolicy(true, List.of(), List.of(entries));
     }
 
     @Test
@@ -257,7 +283,7 @@ final class DeadLetterCopierTest {
                 topic,
                 new TopicState(
                         topic, id, new TreeMap<>(Map.of("errors.deadletterqueue.group.enable", "true")), partitions));
-        return new DeadLetters(topic, "ann", true);
+        return new DeadLetters(topic, "ann", "10.0.0.1", true);
     }
 
     private void append(long first, int count, String value) {

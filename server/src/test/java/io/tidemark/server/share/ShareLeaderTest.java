@@ -523,7 +523,7 @@ final class ShareLeaderTest {
 
     @Test
     void shouldHaveDeadLettersCopiedWithoutAnyMember() {
-        rig.policy = new SharePolicy("earliest", new SharePolicy.DeadLetters("dlq.jobs", "", true));
+        rig.policy = new SharePolicy("earliest", new SharePolicy.DeadLetters("dlq.jobs", "", "", true));
         rig.first.append(1, 5);
         ann.fetch(5);
         ann.close(new Acknowledgement(0, 4, Acknowledgement.Type.REJECT));
