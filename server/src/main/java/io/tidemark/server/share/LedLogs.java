@@ -26,6 +26,9 @@ interface LedLogs {
         /** False once the leadership has ended. Calls must not overlap. */
         boolean lasts();
 
+        /** Retention or a deletion has removed all records below it. */
+        long startOffset();
+
         /** The first offset that may not be read. */
         long endOffset(boolean readsCommitted);
 

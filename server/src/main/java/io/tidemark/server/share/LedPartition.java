@@ -212,6 +212,10 @@ final class LedPartition implements QueueLock.Settling {
     /** At each tick of the queue: drops it if nothing needs it, or else verifies the claim. */
     void onTick() {
         SharePartition records = edit();
+        if (records != null) {
+            // Reads report it too, but none is made while delayed records fill the limit.
+            records.onLogStart(log.startOffset());
+        }
         boolean dropsEarly =
                 records == null || queue.host().limits().stateBytes().isFull();
         boolean isUnused = fetches.isEmpty()

@@ -105,6 +105,11 @@ final class ReplicaLogs implements LedLogs {
         }
 
         @Override
+        public long startOffset() {
+            return replica.tier().logStartOffset();
+        }
+
+        @Override
         public long endOffset(boolean readsCommitted) {
             return replica.view().endOffset(isolation(readsCommitted));
         }

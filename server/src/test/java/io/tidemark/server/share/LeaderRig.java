@@ -237,6 +237,11 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         }
 
         @Override
+        public long startOffset() {
+            return start;
+        }
+
+        @Override
         public long endOffset(boolean readsCommitted) {
             return byLastOffset.isEmpty() ? 0 : byLastOffset.lastKey() + 1;
         }
