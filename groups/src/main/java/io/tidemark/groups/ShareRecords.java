@@ -57,7 +57,7 @@ public final class ShareRecords {
      * A {@link io.tidemark.groups.share.ShareState} as it is stored.
      *
      * @param start the first unfinished offset
-     * @param needsLeader whether it has dead or delayed runs
+     * @param needsLeader whether it has held, dead or delayed runs
      */
     public record Progress(
             String topic,

@@ -228,6 +228,18 @@ final class ShareGroupTest {
         assertThat(nextOffsets()).hasSize(150).containsOnly(ShareState.UNSET);
     }
 
+    /** nats-server issue 6093: otherwise they would count as held for ever once their leader and their member are gone. */
+    @Test
+    void shouldAskForALeaderWhileRecordsAreHeld() {
+        join("a");
+        Claimed claimed = claim();
+
+        save(claimed, 1, new ShareState(5, List.of(new Run(3, 4, 1, Status.HELD, 0, "", null)), List.of(), 0));
+        assertThat(shard.shard.unattended()).hasSize(1);
+        save(claimed, 2, new ShareState(5, List.of(new Run(3, 4, 1, Status.AVAILABLE, 0, "", null)), List.of(), 0));
+        assertThat(shard.shard.unattended()).isEmpty();
+    }
+
     /** KAFKA-20910. */
     @Test
     void shouldFenceTheLeaderAtASeekAndKeepDeadRuns() {
