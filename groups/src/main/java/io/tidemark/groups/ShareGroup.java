@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -198,10 +199,19 @@ final class ShareGroup extends Group {
         if (!member.equals(old)) {
             records.add(memberRecord(id, member));
         }
-        List<GroupRecord> starts = states.starts(topics);
+        List<GroupRecord> starts = states.starts(topics, awaitedTopics(head));
         shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
         shard.rebalances += rebalances ? 1 : 0;
         return shard.writeWhatFits(stored, starts);
+    }
+
+    /**
+     * If one of these has no state, it was created after a member had subscribed to it. {@code latest} would skip what was written before
+     * the next heartbeat. While the topics are those of the head, a state is missing only because a batch filled up.
+     */
+    private Set<String> awaitedTopics(ShareHead head) {
+        SortedSet<String> topics = subscribedTopics();
+        return ConsumerGroup.hash(shard.topics.partitionCounts(topics)) == head.topicsHash() ? Set.of() : topics;
     }
 
     private void remove(String id) {

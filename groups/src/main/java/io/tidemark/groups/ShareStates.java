@@ -51,8 +51,10 @@ final class ShareStates {
     /**
      * The first states of these topics' partitions that have none; refuses if the memory has no room for them. Any prefix may be written: a new
      * topic's last partition comes first, so a partition above the last stored one was added later, and none of its records may be skipped.
+     *
+     * @param awaited the topics that count as added as a whole if they have no state yet
      */
-    List<GroupRecord> starts(Collection<String> topics) {
+    List<GroupRecord> starts(Collection<String> topics, Set<String> awaited) {
         long ofAdded =
                 shard.rules.keeps(SafetyRule.ADDED_PARTITION_FROM_START) ? ShareState.LOG_START : ShareState.UNSET;
         List<GroupRecord> records = new ArrayList<>();
@@ -62,8 +64,8 @@ final class ShareStates {
                 continue;
             }
             SortedMap<PartitionId, Progress> known = stored.shares().states(topic.id());
-            int count =
-                    known.isEmpty() ? topic.partitionCount() : known.lastKey().partition() + 1;
+            int original = awaited.contains(name) ? 0 : topic.partitionCount();
+            int count = known.isEmpty() ? original : known.lastKey().partition() + 1;
             IntStream.range(0, count)
                     .mapToObj(i -> new PartitionId(topic.id(), count - 1 - i))
                     .filter(partition -> !known.containsKey(partition))
@@ -116,7 +118,7 @@ final class ShareStates {
         } else if (!ofTopic.containsKey(partition)) {
             // A member can learn of an added partition before its next heartbeat.
             String name = ofTopic.values().iterator().next().topic();
-            shard.writeWhatFits(stored, starts(isCurrent(name, partition) ? List.of(name) : List.of()));
+            shard.writeWhatFits(stored, starts(isCurrent(name, partition) ? List.of(name) : List.of(), Set.of()));
         }
         Progress old = ofTopic.get(partition);
         if (old != null && request.leaderEpoch() < old.fence().leaderEpoch()) {
@@ -216,7 +218,7 @@ final class ShareStates {
             }
         });
         Map<RecordKey, GroupRecord> records = new LinkedHashMap<>();
-        Stream.of(List.of(head), starts(topics), moves)
+        Stream.of(List.of(head), starts(topics, Set.of()), moves)
                 .flatMap(List::stream)
                 .forEach(record -> records.put(record.key(), record));
         shard.writeOrRefuse(stored, List.copyOf(records.values()), GroupError.INVALID_REQUEST);

@@ -240,6 +240,23 @@ final class ShareGroupTest {
         assertThat(shard.shard.unattended()).isEmpty();
     }
 
+    /** librdkafka issue 3255. */
+    @Test
+    void shouldStartATopicThatIsCreatedUnderAMemberAtItsFirstRecord() {
+        shard.changeTopics(new Topics(new TreeMap<>(), id -> false));
+        int epoch = join("a").epoch();
+
+        shard.changeTopics(TestShard.topics(ORDERS, 4));
+        join("b");
+        assertThat(nextOffsets()).hasSize(4).containsOnly(ShareState.LOG_START);
+
+        shard.changeTopics(TestShard.topics(new TopicId(9, 9), 150));
+        assertThat(error(heartbeat("a", epoch))).isEqualTo(GroupError.COORDINATOR_LOAD_IN_PROGRESS);
+        failOver();
+        heartbeat("a", epoch);
+        assertThat(nextOffsets()).hasSize(150).containsOnly(ShareState.LOG_START);
+    }
+
     /** KAFKA-20910. */
     @Test
     void shouldFenceTheLeaderAtASeekAndKeepDeadRuns() {
