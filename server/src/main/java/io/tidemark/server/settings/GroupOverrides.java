@@ -146,7 +146,7 @@ public final class GroupOverrides {
 
     /** Why a group may not have these overrides together, if it may not (KAFKA-17618). */
     public Optional<String> conflict(Map<String, String> overrides) {
-        return consumers.conflict(overrides).or(() -> queues.timing.conflict(overrides));
+        return consumers.conflict(overrides).or(() -> queues.conflict(overrides));
     }
 
     private static void checkKnown(String name) throws SettingRefusal {

@@ -10,6 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -65,8 +66,8 @@ final class QueueKeys {
     static final List<TextKey> TEXTS = List.of(START, ISOLATION, RENEWAL, TOPIC, COPIES);
     static final List<String> NUMBERS = List.of(SESSION, HEARTBEAT, LOCK, DELIVERIES, UNFINISHED, BACKOFF, MAX_BACKOFF);
 
-    final TimingKeys timing;
     final int maxSessions;
+    private final TimingKeys timing;
     private final int maxMembers;
     private final SortedMap<String, GroupKey> numbers = new TreeMap<>();
 
@@ -92,6 +93,15 @@ final class QueueKeys {
 
     private GroupKey number(String name) {
         return Objects.requireNonNull(numbers.get(name));
+    }
+
+    /** Why a queue may not have these overrides together, if it may not. */
+    Optional<String> conflict(Map<String, String> overrides) {
+        int firstMs = number(BACKOFF).valueOf(overrides);
+        int longestMs = number(MAX_BACKOFF).valueOf(overrides);
+        return overrides.containsKey(BACKOFF) && firstMs > longestMs
+                ? Optional.of(BACKOFF + " (" + firstMs + ") must not exceed " + MAX_BACKOFF + " (" + longestMs + ")")
+                : timing.conflict(overrides);
     }
 
     ShareSettings ofLeader(Map<String, String> overrides) {

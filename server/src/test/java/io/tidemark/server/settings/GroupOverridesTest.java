@@ -143,4 +143,13 @@ final class GroupOverridesTest {
         hasty.adopt(Map.of("g", Map.of(HEARTBEAT, "15000")));
         assertThat(hasty.timing("g")).isEqualTo(new ConsumerTiming(9_000, 3_000));
     }
+
+    @Test
+    void shouldRefuseABackoffThatItsMaximumWouldShorten() {
+        String first = "share.retry.backoff.ms";
+        String longest = "share.retry.backoff.max.ms";
+
+        assertThat(stock.conflict(Map.of(first, "3600000"))).get().asString().contains(longest + " (900000)");
+        assertThat(stock.conflict(Map.of(first, "3600000", longest, "3600000"))).isEmpty();
+    }
 }
