@@ -29,6 +29,9 @@ public final class Hold {
     /** The number of the first attempt that had its acknowledgement; 0 before. */
     long firstAttempt;
 
+    /** It came alone and not for the first time. Only the leader knows the delivery limit. */
+    boolean mayBeLastAttempt;
+
     boolean isRenewable = true;
 
     /** It was refused together with others, which may have been the cause. */

@@ -95,6 +95,13 @@ final class Holds {
         }
     }
 
+    /** Whether a possible last attempt was acknowledged after that time, and has no outcome yet. */
+    boolean isEndingLastAttemptSince(long sinceNs) {
+        return held.values().stream()
+                .flatMap(records -> records.values().stream())
+                .anyMatch(hold -> hold.mayBeLastAttempt && hold.type != AckType.RENEW && hold.sinceNs - sinceNs > 0);
+    }
+
     List<Partition> duePartitions() {
         return List.copyOf(due.keySet());
     }

@@ -112,6 +112,11 @@ final class LeaderSession {
         return flight != null;
     }
 
+    /** Whether a request for records that was sent after that time is in flight. */
+    boolean isFetchingSince(long sinceNs) {
+        return flight != null && flight.fetches && flight.sentNs - sinceNs > 0;
+    }
+
     boolean isOpen() {
         return lane != null;
     }

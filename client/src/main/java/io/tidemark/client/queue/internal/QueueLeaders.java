@@ -79,6 +79,10 @@ final class QueueLeaders {
         }
     }
 
+    boolean isFetchingSince(long sinceNs) {
+        return sessions.values().stream().anyMatch(session -> session.isFetchingSince(sinceNs));
+    }
+
     void onRecords() {
         lastRecordsNs = cluster.clock().monotonicNs();
     }

@@ -35,6 +35,9 @@ public final class QueueMember {
     /** An owner that wants nothing for so long is busy, and other members should get the records. */
     private static final Duration LINGER = Duration.ofMillis(50);
 
+    /** How long a slow leader may keep the repeated records of others from the owner. */
+    private static final Duration ISOLATION_WAIT = Duration.ofSeconds(1);
+
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Settings settings;
@@ -52,6 +55,7 @@ public final class QueueMember {
     private SortedSet<Partition> assignment = new TreeSet<>();
     private Cancellable metadataWatch = () -> {};
     private Cancellable linger = () -> {};
+    private Cancellable isolationTimer = () -> {};
     private Cancellable leaveTimer = () -> {};
     private @Nullable Runnable afterLeave;
     private long renewalMs = RENEWAL_MS;
@@ -159,6 +163,7 @@ public final class QueueMember {
         isClosed = true;
         metadataWatch.cancel();
         linger.cancel();
+        isolationTimer.cancel();
         leaveTimer.cancel();
         heartbeats.stop();
         leaders.close();
@@ -216,21 +221,44 @@ public final class QueueMember {
 
     private void step() {
         isStepQueued = false;
-        while (wanted > 0 && !arrived.isEmpty()) {
+        isolationTimer.cancel();
+        while (wanted > 0 && !arrived.isEmpty() && isolateNext()) {
             deliver(arrived.remove());
         }
         if (isClosed) {
             return;
         }
-        if (!isActive || !settings.keepsSurplus()) {
+        boolean isIsolating = wanted > 0 && !arrived.isEmpty();
+        if (!isActive || !(settings.keepsSurplus() || isIsolating)) {
             returnSurplus();
         }
-        leaders.send(assignment.isEmpty() ? 0 : wanted, isActive);
+        leaders.send(assignment.isEmpty() || isIsolating ? 0 : wanted, isActive && !isIsolating);
         renewLater();
         Runnable callback = afterLeave;
         if (callback != null && holds.isEmpty() && leaders.finish()) {
             leaveNow(callback);
         }
+    }
+
+    /**
+     * Returns whether the owner may have the next response now. A repeated record may be one that crashes its workers, and the crash would
+     * end every last attempt that other leaders have given to this member. So their fetches, surplus and acknowledgements are settled first.
+     */
+    private boolean isolateNext() {
+        if (arrived.element().stream().allMatch(record -> record.deliveries() == 1)) {
+            return true;
+        }
+        List<HeldRecord> next = arrived.remove();
+        returnSurplus();
+        arrived.add(next);
+        long sinceNs =
+                nowNs() - Math.min(ISOLATION_WAIT.toNanos(), settings.maxHold().toNanos() / 2);
+        long leftNs = next.get(0).hold().sinceNs - sinceNs;
+        if (leftNs > 0 && (leaders.isFetchingSince(sinceNs) || holds.isEndingLastAttemptSince(sinceNs))) {
+            isolationTimer = cluster.loop().schedule(Duration.ofNanos(leftNs), this::stepSoon);
+            return false;
+        }
+        return true;
     }
 
     private void deliver(List<HeldRecord> response) {
@@ -288,6 +316,8 @@ public final class QueueMember {
                 }
             }
             if (!records.isEmpty()) {
+                HeldRecord first = records.get(0);
+                first.hold().mayBeLastAttempt = records.size() == 1 && first.deliveries() > 1;
                 arrived.add(records);
                 leaders.onRecords();
             }

@@ -61,6 +61,7 @@ final class FakeQueue implements ClientTransport {
     ErrorCode heartbeatError = ErrorCode.NONE;
     boolean allowsRenewal = true;
     boolean losesNextResponse;
+    int deliveries = 1;
     int throttleMs;
     int requests;
 
@@ -84,7 +85,7 @@ final class FakeQueue implements ClientTransport {
         }
         ByteBuffer batch = builder.build(ProducerStamp.NONE);
         RecordBatch.at(batch, 0).assign(first - 1L, 1);
-        offer(partition, batch, new QueueWire.Range(first, last, 1));
+        offer(partition, batch, new QueueWire.Range(first, last, deliveries));
         return batch;
     }
 

@@ -32,6 +32,7 @@ final class QueueMemberTest implements QueueMember.Owner {
     private final FakeQueue queue = new FakeQueue(loop);
     private final List<HeldRecord> polled = new ArrayList<>();
     private final List<ErrorCode> failures = new ArrayList<>();
+    private final List<String> heldAtDelivery = new ArrayList<>();
     private final List<String> outcomes = new ArrayList<>();
     private final ClusterClient cluster = new ClusterClient(
             new ClusterClient.Settings(List.of(FakeQueue.address(3)), Duration.ofSeconds(30), RetryRules.DEFAULT),
@@ -52,6 +53,7 @@ final class QueueMemberTest implements QueueMember.Owner {
     @Override
     public void onRecords(List<HeldRecord> records) {
         polled.addAll(records);
+        heldAtDelivery.add(queue.held + " with fetches at " + queue.waiting());
     }
 
     @Override
@@ -136,6 +138,36 @@ final class QueueMemberTest implements QueueMember.Owner {
         assertThat(polled).hasSize(1);
         assertThat(queue.applied).containsExactly("RETURN 1:1-1 at 2");
         assertThat(queue.waiting()).isEmpty();
+    }
+
+    /** Pulsar issue 5881: a record that crashes the worker must not take the last attempts of other leaders with it. */
+    @Test
+    void shouldHoldNothingElseWhenItHandsOverARepeatedRecord() {
+        queue.deliveries = 5;
+        poll(10);
+        queue.offer(0, 1, 1);
+        queue.offer(1, 1, 1);
+        pass(0);
+
+        assertThat(heldAtDelivery).containsExactly("[0:1] with fetches at []");
+        assertThat(queue.applied).containsExactly("RETURN 1:1-1 at 2");
+    }
+
+    @Test
+    void shouldWaitOnceForTheAcceptOfALastAttemptAtASilentLeader() {
+        queue.deliveries = 5;
+        hold(1, 1);
+        queue.frozen.add(1);
+        ack(0, AckType.ACCEPT);
+        queue.offer(1, 1, 1);
+
+        poll(1);
+        pass(900);
+        assertThat(polled).hasSize(1);
+        pass(300);
+        assertThat(polled).hasSize(2);
+        queue.offer(1, 2, 2);
+        assertThat(poll(1)).containsExactly("1:2");
     }
 
     /** KAFKA-17541: a last attempt must stay alone. */
