@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,9 +166,11 @@ final class Holds {
         }
     }
 
-    /** Ends all holds; open acknowledgements have an unknown outcome. */
-    void abandon() {
-        all().forEach(hold -> end(hold, ErrorCode.REQUEST_TIMED_OUT));
+    /** Ends the holds in these partitions; open acknowledgements have an unknown outcome. */
+    void abandon(Predicate<Partition> partitions) {
+        all().stream()
+                .filter(hold -> partitions.test(hold.partition))
+                .forEach(hold -> end(hold, ErrorCode.REQUEST_TIMED_OUT));
     }
 
     private List<Hold> all() {

@@ -167,7 +167,7 @@ public final class QueueMember {
         leaveTimer.cancel();
         heartbeats.stop();
         leaders.close();
-        holds.abandon();
+        holds.abandon(partition -> true);
         arrived.clear();
     }
 
@@ -197,6 +197,8 @@ public final class QueueMember {
                 topicNames.put(topic.topicId(), name);
             }
         }
+        // No leader will confirm anything of a deleted topic. Either source alone may just be behind.
+        holds.abandon(partition -> !topicNames.containsKey(partition.topicId()) && !assignment.contains(partition));
         if (leaders.update(topics, assignment)) {
             holds.review(settings.maxHold(), nowNs());
         }

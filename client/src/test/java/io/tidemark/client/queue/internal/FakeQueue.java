@@ -61,6 +61,7 @@ final class FakeQueue implements ClientTransport {
     ErrorCode heartbeatError = ErrorCode.NONE;
     boolean allowsRenewal = true;
     boolean losesNextResponse;
+    String topicId = "id";
     int deliveries = 1;
     int throttleMs;
     int requests;
@@ -91,7 +92,7 @@ final class FakeQueue implements ClientTransport {
 
     void offer(int partition, ByteBuffer batch, QueueWire.Range range) {
         available.add(new QueueWire.Part(
-                new Partition("id", partition), ErrorCode.NONE, "", ErrorCode.NONE, batch, List.of(range)));
+                new Partition(topicId, partition), ErrorCode.NONE, "", ErrorCode.NONE, batch, List.of(range)));
         lanes.stream().filter(lane -> lane.broker == leaders[partition]).forEach(Lane::endWait);
     }
 
@@ -251,7 +252,7 @@ final class FakeQueue implements ClientTransport {
                         id - 1,
                         new Metadata.Partition(id - 1, leaders[id - 1], 1, 1, all, all, all, 2, List.of(), List.of()));
             }
-            var topic = new Metadata.Topic(TOPIC, ErrorCode.NONE, "id", new TreeMap<>(), partitions);
+            var topic = new Metadata.Topic(TOPIC, ErrorCode.NONE, topicId, new TreeMap<>(), partitions);
             if (responds(broker, callback)) {
                 callback.accept(
                         Reply.of(new Metadata("c", 3, 1, broker, brokers, new TreeMap<>(Map.of(TOPIC, topic)))));
@@ -273,7 +274,7 @@ final class FakeQueue implements ClientTransport {
                         .setHeartbeatIntervalMs(5_000);
                 response.getAssignmentBuilder()
                         .addTopicsBuilder()
-                        .setTopicId("id")
+                        .setTopicId(topicId)
                         .addAllPartitions(List.of(0, 1, 2));
                 heartbeatError = ErrorCode.NONE;
                 callback.accept(request.reply((A) response.build(), "1"));

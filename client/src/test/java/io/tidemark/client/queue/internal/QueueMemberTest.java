@@ -275,6 +275,18 @@ final class QueueMemberTest implements QueueMember.Owner {
     }
 
     @Test
+    void shouldNotRetryAnAcknowledgementInADeletedTopic() {
+        hold(1, 1);
+        queue.topicId = "recreated";
+        pass(6_000);
+
+        ack(0, AckType.ACCEPT);
+        pass(0);
+
+        assertThat(outcomes).containsExactly("0:1 INVALID_RECORD_STATE");
+    }
+
+    @Test
     void shouldGiveUpAnAcknowledgementThatFindsNoLeader() {
         hold(1, 1);
         queue.leaders[0] = -1;
