@@ -1,6 +1,7 @@
 package io.tidemark.client.queue;
 
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.TopicNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -24,8 +25,14 @@ public record QueueConfig(
     public QueueConfig {
         bootstrap = List.copyOf(bootstrap);
         topics = List.copyOf(new TreeSet<>(topics));
-        if (bootstrap.isEmpty() || queue.isEmpty() || topics.isEmpty() || topics.contains("")) {
-            throw new IllegalArgumentException("a queue needs a bootstrap address, a name, and topics with names");
+        if (bootstrap.isEmpty() || queue.isEmpty() || topics.isEmpty()) {
+            throw new IllegalArgumentException("a queue needs a bootstrap address, a name, and a topic");
+        }
+        for (String topic : topics) {
+            if (!TopicNames.isLegal(topic)) {
+                throw new IllegalArgumentException("no topic can have the name \"" + topic
+                        + "\"; a queue takes each name by itself, and no patterns");
+            }
         }
         if (maxRecords < 1 || maxBytes < 1 || maxHold.toMillis() < 1 || maxHold.toMillis() > Integer.MAX_VALUE) {
             throw new IllegalArgumentException(

@@ -40,6 +40,7 @@ final class QueueHeartbeats {
 
     private int epoch = JOIN;
     private boolean hasSent;
+    private long missingTopics;
     private volatile String lastProblem = "";
 
     QueueHeartbeats(
@@ -86,8 +87,19 @@ final class QueueHeartbeats {
                 this::send);
         SortedSet<Partition> partitions = assignment.partitions();
         if (partitions != null) {
+            reportMissingTopics(partitions);
             onAssigned.accept(partitions);
         }
+    }
+
+    /** A worker with a mistyped topic would otherwise look like one with nothing to do. */
+    private void reportMissingTopics(SortedSet<Partition> partitions) {
+        long missing = settings.topics().stream().distinct().count()
+                - partitions.stream().map(Partition::topicId).distinct().count();
+        if (missing > missingTopics) {
+            LOG.warn("member {} waits for {} of the topics {} to be created", member.id(), missing, settings.topics());
+        }
+        missingTopics = missing;
     }
 
     private void onFailure(Reply.Failure<?> failure) {
