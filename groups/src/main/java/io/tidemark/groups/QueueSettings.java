@@ -2,6 +2,7 @@ package io.tidemark.groups;
 
 import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.groups.share.SharePolicy.DeadLetters;
+import io.tidemark.model.StorageFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param choices what the group's own settings say of its policy
  */
 public record QueueSettings(ConsumerTiming timing, int maxMembers, Choices choices) {
+    /** Why a coordinator or a leader refuses queues in a cluster with an older format. */
+    public static final String NEEDS_FORMAT = "queues (share groups) need storage format " + StorageFormat.QUEUES
+            + "; run: tidemark cluster upgrade-format";
+
     public static final QueueSettings DEFAULTS =
             new QueueSettings(new ConsumerTiming(45_000, 5_000), 200, Choices.ABSENT);
 

@@ -48,8 +48,7 @@ final class ShareGroup extends Group {
         Refusal.unless(
                 missing.shard.topics.format() >= StorageFormat.QUEUES,
                 GroupError.UNSUPPORTED_VERSION,
-                "queues (share groups) need storage format " + StorageFormat.QUEUES
-                        + "; run: tidemark cluster upgrade-format");
+                QueueSettings.NEEDS_FORMAT);
         missing.shard.memory.checkNewQueue();
         return new ShareGroup(missing.stored, missing.shard);
     }

@@ -19,14 +19,18 @@ import java.util.TreeMap;
 public final class AdminMapper {
     private static final String ERROR = "error";
     private static final String ERROR_MESSAGE = "error_message";
+    private static final ErrorCode[] ERRORS = ErrorCode.values();
 
     private AdminMapper() {}
 
     /** Of any response; one that this version does not know is UNKNOWN_SERVER_ERROR. */
     public static ErrorCode error(Message response) {
-        int number = ((EnumValueDescriptor) response.getField(field(response, ERROR))).getNumber();
-        ErrorCode[] known = ErrorCode.values();
-        return number >= 0 && number < known.length ? known[number] : ErrorCode.UNKNOWN_SERVER_ERROR;
+        return error(((EnumValueDescriptor) response.getField(field(response, ERROR))).getNumber());
+    }
+
+    /** The error with this number on the wire, or UNKNOWN_SERVER_ERROR. */
+    public static ErrorCode error(int number) {
+        return number >= 0 && number < ERRORS.length ? ERRORS[number] : ErrorCode.UNKNOWN_SERVER_ERROR;
     }
 
     /** Of any response; empty without an error. */

@@ -2,6 +2,7 @@ package io.tidemark.client.group;
 
 import io.tidemark.client.group.Heartbeat.PartitionId;
 import io.tidemark.client.net.AdminRequest;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.CommitOffsetsRequest;
@@ -22,8 +23,6 @@ import java.util.TreeSet;
 
 /** Builds the requests of a group's member for {@link GroupCalls}, and reads their responses. */
 public final class GroupMapper {
-    private static final ErrorCode[] ERRORS = ErrorCode.values();
-
     private GroupMapper() {}
 
     /** Gives the coordinator's broker id. */
@@ -142,7 +141,7 @@ public final class GroupMapper {
 
     /** The error with this number on the wire. */
     public static ErrorCode error(int code) {
-        return code >= 0 && code < ERRORS.length ? ERRORS[code] : ErrorCode.UNKNOWN_SERVER_ERROR;
+        return AdminMapper.error(code);
     }
 
     private static GroupAssignment toWire(Collection<PartitionId> partitions) {

@@ -252,7 +252,11 @@ public final class SharePartition {
         return reserved;
     }
 
-    /** Applies all or none. Finished and dead offsets succeed and stay as they are, since clients repeat requests. */
+    /**
+     * Applies all or none. Finished and dead offsets succeed and stay as they are, since clients repeat requests.
+     *
+     * @param acknowledgements ascending and without overlap, as the request layer has checked
+     */
     public Verdict acknowledge(String member, List<Acknowledgement> acknowledgements, long nowMs) {
         Verdict verdict = check(member, acknowledgements);
         if (verdict != Verdict.APPLIED) {
@@ -267,19 +271,12 @@ public final class SharePartition {
     }
 
     private Verdict check(String member, List<Acknowledgement> acknowledgements) {
-        long previous = -1;
         boolean holdsAll = true;
         for (Acknowledgement each : acknowledgements) {
-            if (each.first() <= previous
-                    || each.last() < each.first()
-                    || each.delayMs() < Acknowledgement.QUEUE_DELAY) {
-                return Verdict.MALFORMED;
-            }
             if (each.type() == Acknowledgement.Type.RENEW && !settings.allowsRenewal()) {
                 return Verdict.RENEWAL_DISABLED;
             }
             holdsAll = holdsAll && each.last() < next && holds(member, each);
-            previous = each.last();
         }
         return holdsAll ? Verdict.APPLIED : Verdict.NOT_HELD;
     }
@@ -486,9 +483,6 @@ public final class SharePartition {
     /** The outcome of a member's acknowledgements. */
     public enum Verdict {
         APPLIED(ErrorCode.NONE, ""),
-        MALFORMED(
-                ErrorCode.INVALID_REQUEST,
-                "acknowledged ranges must ascend and not overlap, and no offset or delay may be negative"),
         NOT_HELD(
                 ErrorCode.INVALID_RECORD_STATE,
                 "the member does not hold all of these records; a lock may have expired"),

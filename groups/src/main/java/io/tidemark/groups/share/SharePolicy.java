@@ -1,5 +1,8 @@
 package io.tidemark.groups.share;
 
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +14,24 @@ import org.jspecify.annotations.Nullable;
  * @param deliveryLimit 0 leaves it to the leader's settings
  */
 public record SharePolicy(String start, @Nullable DeadLetters deadLetters, boolean readsCommitted, int deliveryLimit) {
+    private static final String BY_DURATION = "by_duration:";
+
     /** Of a queue that has chosen no isolation level and no delivery limit. */
     public SharePolicy(String start, @Nullable DeadLetters deadLetters) {
         this(start, deadLetters, false, 0);
+    }
+
+    /** How far back a start of the form {@code by_duration:PT1H} lies; empty for any other text. */
+    public static Optional<Duration> ageOf(String start) {
+        if (!start.startsWith(BY_DURATION)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Duration.parse(start.substring(BY_DURATION.length())))
+                    .filter(age -> !age.isNegative() && age.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0);
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -141,13 +141,9 @@ final class SharePartitionTest {
         partition.configure(new ShareSettings(30_000, 5, 2_000, 0, 0, false, false), TARGET);
         ShareState before = partition.state(0);
 
-        assertThat(afterAGoodOne(new Acknowledgement(1, 2, ACCEPT))).isEqualTo(Verdict.MALFORMED);
-        assertThat(afterAGoodOne(new Acknowledgement(5, 4, ACCEPT))).isEqualTo(Verdict.MALFORMED);
-        assertThat(afterAGoodOne(new Acknowledgement(2, 2, RELEASE, -2))).isEqualTo(Verdict.MALFORMED);
         assertThat(afterAGoodOne(new Acknowledgement(2, Long.MAX_VALUE, ACCEPT)))
                 .isEqualTo(Verdict.NOT_HELD);
         assertThat(afterAGoodOne(new Acknowledgement(2, 2, RENEW))).isEqualTo(Verdict.RENEWAL_DISABLED);
-        assertThat(acknowledge(A, -1, 2, ACCEPT)).isEqualTo(Verdict.MALFORMED);
 
         assertThat(partition.state(0)).isEqualTo(before);
     }

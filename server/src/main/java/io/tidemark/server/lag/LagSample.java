@@ -2,6 +2,7 @@ package io.tidemark.server.lag;
 
 import io.tidemark.groups.GroupCoordinator.Summary;
 import io.tidemark.groups.GroupState;
+import io.tidemark.groups.ShareTotals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,7 +38,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
      * @param records summed over the partitions
      * @param ageMs the maximum over the partitions
      * @param unknownPartitions those whose age is unknown, with or without their records
-     * @param queue summed over the partitions; null unless the group is a queue
+     * @param queue of each partition; null unless the group is a queue
      */
     public record Row(
             String group,
@@ -47,7 +48,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
             long records,
             long ageMs,
             int unknownPartitions,
-            @Nullable QueueCounts queue) {}
+            @Nullable List<ShareTotals> queue) {}
 
     /**
      * @param interval between samples. Younger pending offsets are left out, or series would come and go with every sample
@@ -67,17 +68,17 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
                 byTopic.computeIfAbsent(position.partition().topic(), topic -> new ArrayList<>())
                         .add(lags.get(position));
             }
-            Map<String, QueueCounts> counts = new TreeMap<>();
+            Map<String, List<ShareTotals>> totals = new TreeMap<>();
             for (QueueProgress progress : queues.getOrDefault(group, List.of())) {
                 String topic = progress.partition().topic();
                 byTopic.computeIfAbsent(topic, key -> new ArrayList<>())
                         .add(QueueLag.of(progress, lags).lag());
-                counts.merge(topic, progress.counts(), QueueCounts::plus);
+                totals.computeIfAbsent(topic, key -> new ArrayList<>()).add(progress.totals());
             }
             if (byTopic.isEmpty()) {
                 rows.add(new Row(group, summary.state(), summary.members(), null, Lag.UNKNOWN, Lag.UNKNOWN, 0, null));
             }
-            byTopic.forEach((topic, partitions) -> rows.add(row(group, summary, topic, partitions, counts.get(topic))));
+            byTopic.forEach((topic, partitions) -> rows.add(row(group, summary, topic, partitions, totals.get(topic))));
         });
         rows.sort(WORST_FIRST);
         int kept = Math.min(rows.size(), MAX_ROWS);
@@ -90,7 +91,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
     }
 
     private static Row row(
-            String group, Summary summary, String topic, List<Lag> partitions, @Nullable QueueCounts queue) {
+            String group, Summary summary, String topic, List<Lag> partitions, @Nullable List<ShareTotals> queue) {
         long records = 0;
         long ageMs = 0;
         int unknown = 0;

@@ -51,8 +51,4 @@ public record QueueProgress(TopicPartition partition, TopicId topicId, ShareTota
     public Position position() {
         return new Position(partition, topicId, startOffset());
     }
-
-    public QueueCounts counts() {
-        return new QueueCounts(totals.held(), totals.delayed(), totals.dead(), totals.givenUp());
-    }
 }

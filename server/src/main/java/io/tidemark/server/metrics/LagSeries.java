@@ -1,9 +1,9 @@
 package io.tidemark.server.metrics;
 
+import io.tidemark.groups.ShareTotals;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.lag.LagSample.Row;
-import io.tidemark.server.lag.QueueCounts;
 import io.tidemark.server.lag.StalledOffset;
 import io.tidemark.text.internal.Escapes;
 import java.util.LinkedHashMap;
@@ -51,22 +51,22 @@ public final class LagSeries {
     }
 
     private void addQueues(List<Row> rows) {
-        gauge("held_records", "records that members of a queue hold", counts(rows, QueueCounts::held));
-        gauge("delayed_records", "records that wait for their next attempt", counts(rows, QueueCounts::delayed));
-        gauge("given_up_records", "records that a queue has given up so far", counts(rows, QueueCounts::givenUp));
+        gauge("held_records", "records that members of a queue hold", counts(rows, ShareTotals::held));
+        gauge("delayed_records", "records that wait for their next attempt", counts(rows, ShareTotals::delayed));
+        gauge("given_up_records", "records that a queue has given up so far", counts(rows, ShareTotals::givenUp));
         gauge(
                 "pending_dead_letters",
                 "given-up records that are not yet in the dead-letter topic",
-                counts(rows, QueueCounts::pendingDeadLetters));
+                counts(rows, ShareTotals::dead));
     }
 
-    private static Map<String, Number> counts(List<Row> rows, ToLongFunction<QueueCounts> count) {
+    private static Map<String, Number> counts(List<Row> rows, ToLongFunction<ShareTotals> count) {
         Map<String, Number> values = new LinkedHashMap<>();
         for (Row row : rows) {
             if (row.queue() != null) {
                 values.put(
                         "{group=\"" + escaped(row.group()) + "\",topic=\"" + row.topic() + "\"}",
-                        count.applyAsLong(row.queue()));
+                        row.queue().stream().mapToLong(count).sum());
             }
         }
         return values;

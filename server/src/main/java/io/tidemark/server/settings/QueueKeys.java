@@ -1,12 +1,11 @@
 package io.tidemark.server.settings;
 
 import io.tidemark.groups.QueueSettings;
+import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.groups.share.ShareSettings;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.SettingsChange;
 import io.tidemark.model.TopicNames;
-import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +33,6 @@ final class QueueKeys {
     private static final String UNFINISHED = "share.partition.max.record.locks";
     private static final String BACKOFF = "share.retry.backoff.ms";
     private static final String MAX_BACKOFF = "share.retry.backoff.max.ms";
-    private static final String BY_DURATION = "by_duration:";
     private static final int MAX_START_LENGTH = 100;
     private static final String READ_COMMITTED = "read_committed";
 
@@ -80,15 +78,9 @@ final class QueueKeys {
     }
 
     private static boolean isStart(String text) {
-        if (!text.startsWith(BY_DURATION) || text.length() > MAX_START_LENGTH) {
-            return text.equals("earliest") || text.equals("latest");
-        }
-        try {
-            Duration age = Duration.parse(text.substring(BY_DURATION.length()));
-            return !age.isNegative() && age.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0;
-        } catch (DateTimeParseException e) {
-            return false;
-        }
+        return text.equals("earliest")
+                || text.equals("latest")
+                || (text.length() <= MAX_START_LENGTH && SharePolicy.ageOf(text).isPresent());
     }
 
     private GroupKey number(String name) {

@@ -3,6 +3,7 @@ package io.tidemark.server.share;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.ShareEpochs;
+import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.groups.share.ShareState;
 import io.tidemark.model.Isolation;
 import io.tidemark.model.PartitionState;
@@ -33,8 +34,6 @@ import java.util.function.Supplier;
 
 /** {@link LedLogs} on this broker's replicas. Reads pass the request layer as the member's, with its rights, quotas and memory. */
 final class ReplicaLogs implements LedLogs {
-    private static final String BY_DURATION = "by_duration:";
-
     private final Supplier<ClusterView> view;
     private final ReplicationAssembly replication;
     private final BrokerApi api;
@@ -136,12 +135,10 @@ final class ReplicaLogs implements LedLogs {
             OffsetQuery.Position position =
                     start.equals("latest") ? OffsetQuery.Position.LATEST : OffsetQuery.Position.EARLIEST;
             long timestampMs = 0;
-            if (start.startsWith(BY_DURATION)) {
-                Duration age = Duration.parse(start.substring(BY_DURATION.length()));
-                Duration sinceEpoch = Duration.ofMillis(clock.earliestWallMs());
+            Optional<Duration> age = SharePolicy.ageOf(start);
+            if (age.isPresent()) {
                 position = OffsetQuery.Position.TIMESTAMP;
-                timestampMs =
-                        age.compareTo(sinceEpoch) < 0 ? sinceEpoch.minus(age).toMillis() : 0;
+                timestampMs = Math.max(0, clock.earliestWallMs() - age.get().toMillis());
             }
             OffsetQuery query =
                     new OffsetQuery(name(), replica.topicId(), -1, position, timestampMs, isolation(readsCommitted));

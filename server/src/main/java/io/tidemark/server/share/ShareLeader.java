@@ -1,5 +1,6 @@
 package io.tidemark.server.share;
 
+import io.tidemark.groups.QueueSettings;
 import io.tidemark.groups.ShareResponse;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Finding;
@@ -39,9 +40,7 @@ final class ShareLeader implements SharePort {
     @Override
     public Cancellable exchange(Caller caller, Request request, Consumer<Result> callback) {
         if (format.getAsInt() < StorageFormat.QUEUES) {
-            callback.accept(Result.failed(
-                    ErrorCode.FORMAT_TOO_OLD,
-                    "queues need storage format " + StorageFormat.QUEUES + "; run: tidemark cluster upgrade-format"));
+            callback.accept(Result.failed(ErrorCode.FORMAT_TOO_OLD, QueueSettings.NEEDS_FORMAT));
             return () -> {};
         }
         AtomicReference<@Nullable ShareExchange> started = new AtomicReference<>();

@@ -38,7 +38,9 @@ final class QueueLagTest {
 
         assertThat(lag.lag()).isEqualTo(new Lag(ErrorCode.NONE, start, end, records, records == 0 ? 0 : 900));
         assertThat(lag.startOffset()).isEqualTo(10);
-        assertThat(lag.progress().counts()).isEqualTo(new QueueCounts(4, 2, 1, 7));
+        assertThat(lag.progress().totals())
+                .extracting(ShareTotals::held, ShareTotals::delayed, ShareTotals::dead, ShareTotals::givenUp)
+                .containsExactly(4L, 2L, 1L, 7L);
     }
 
     @Test

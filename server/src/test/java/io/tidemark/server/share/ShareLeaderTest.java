@@ -600,6 +600,10 @@ final class ShareLeaderTest {
         ShareState before = rig.first.stored;
 
         assertThat(ann.fetch(5, accept(0, 2), accept(2, 4)).text()).isEqualTo("p0 ack:INVALID_REQUEST");
+        assertThat(ann.acknowledge(accept(0, 1), accept(4, 3)).text()).isEqualTo("p0 ack:INVALID_REQUEST");
+        assertThat(ann.acknowledge(new Acknowledgement(2, 2, Acknowledgement.Type.RELEASE, -2))
+                        .text())
+                .isEqualTo("p0 ack:INVALID_REQUEST");
         assertThat(ann.acknowledge(accept(-1, 4)).text()).isEqualTo("p0 ack:INVALID_REQUEST");
         assertThat(ann.acknowledge(accept(0, Long.MAX_VALUE)).text()).isEqualTo("p0 ack:INVALID_REQUEST");
         assertThat(ann.fetch(5, accept(0, 5)).text()).isEqualTo("p0 ack:INVALID_RECORD_STATE");

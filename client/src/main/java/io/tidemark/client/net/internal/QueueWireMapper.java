@@ -4,6 +4,7 @@ import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.internal.QueueWire.Ack;
 import io.tidemark.client.net.internal.QueueWire.Partition;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.wire.v1.GroupAssignment;
 import io.tidemark.wire.v1.GroupPartitions;
@@ -22,8 +23,6 @@ import java.util.TreeSet;
 
 /** Builds the requests of QueueService, and reads their responses. */
 public final class QueueWireMapper {
-    private static final ErrorCode[] ERRORS = ErrorCode.values();
-
     private QueueWireMapper() {}
 
     public static AdminRequest<?, ?, QueueWire.Assignment> heartbeat(
@@ -85,7 +84,7 @@ public final class QueueWireMapper {
     }
 
     public static Reply<QueueWire.Result> reply(QueueResponse response) {
-        ErrorCode error = error(response.getErrorValue());
+        ErrorCode error = AdminMapper.error(response.getErrorValue());
         return error != ErrorCode.NONE
                 ? new Reply.Failure<>(error, response.getErrorMessage(), true)
                 : Reply.of(new QueueWire.Result(
@@ -99,18 +98,14 @@ public final class QueueWireMapper {
     private static QueueWire.Part part(QueuePartitionResult wire) {
         return new QueueWire.Part(
                 new Partition(wire.getTopicId(), wire.getPartition()),
-                error(wire.getFetchErrorValue()),
+                AdminMapper.error(wire.getFetchErrorValue()),
                 wire.getFetchErrorMessage(),
-                error(wire.getAcknowledgeErrorValue()),
+                AdminMapper.error(wire.getAcknowledgeErrorValue()),
                 wire.getBatches().asReadOnlyByteBuffer(),
                 wire.getAcquiredList().stream()
                         .map(each -> new QueueWire.Range(
                                 each.getFirstOffset(), each.getLastOffset(), each.getDeliveryCount()))
                         .toList());
-    }
-
-    private static ErrorCode error(int number) {
-        return number >= 0 && number < ERRORS.length ? ERRORS[number] : ErrorCode.UNKNOWN_SERVER_ERROR;
     }
 
     private static GroupAssignment toWire(List<Partition> partitions) {

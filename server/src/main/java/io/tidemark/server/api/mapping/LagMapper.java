@@ -1,15 +1,16 @@
 package io.tidemark.server.api.mapping;
 
+import io.tidemark.groups.ShareTotals;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.TopicId;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.lag.Position;
-import io.tidemark.server.lag.QueueCounts;
 import io.tidemark.server.lag.QueueLag;
 import io.tidemark.wire.internal.v1.MeasureLagRequest;
 import io.tidemark.wire.internal.v1.MeasureLagResponse;
 import io.tidemark.wire.v1.PartitionLag;
+import io.tidemark.wire.v1.QueueCounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,15 +57,15 @@ public final class LagMapper {
 
     public static PartitionLag toWire(QueueLag queue) {
         return toWire(queue.progress().position(), queue.lag()).toBuilder()
-                .setQueue(toWire(queue.progress().counts()))
+                .setQueue(toWire(queue.progress().totals()))
                 .build();
     }
 
-    public static io.tidemark.wire.v1.QueueCounts toWire(QueueCounts counts) {
-        return io.tidemark.wire.v1.QueueCounts.newBuilder()
+    public static QueueCounts toWire(ShareTotals counts) {
+        return QueueCounts.newBuilder()
                 .setHeld(counts.held())
                 .setDelayed(counts.delayed())
-                .setPendingDeadLetters(counts.pendingDeadLetters())
+                .setPendingDeadLetters(counts.dead())
                 .setGivenUp(counts.givenUp())
                 .build();
     }

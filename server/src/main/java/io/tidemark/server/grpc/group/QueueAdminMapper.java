@@ -58,7 +58,7 @@ final class QueueAdminMapper {
                     .setTopicId(each.topicId().toString())
                     .setStartOffset(each.startOffset())
                     .setNextOffset(each.nextOffset())
-                    .setCounts(LagMapper.toWire(each.counts()));
+                    .setCounts(LagMapper.toWire(each.totals()));
         }
         return wire.build();
     }
