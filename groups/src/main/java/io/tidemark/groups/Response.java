@@ -110,11 +110,7 @@ public sealed interface Response
             implements Response {}
 
     /** A group in a list. */
-    record Listing(String group, GroupType type, String protocolType, GroupState state) {
-        public boolean isClassic() {
-            return type == GroupType.CLASSIC;
-        }
-    }
+    record Listing(String group, GroupType type, String protocolType, GroupState state) {}
 
     /** All groups of the shard, by name. */
     record Listed(List<Listing> groups) implements Response {}
