@@ -32,9 +32,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The classic protocol: members join, their leader assigns, and all sync. A generation is stored when it gets its assignment or becomes
- * empty. A rebalance in progress is not stored, so after a failover the group continues from the last stored generation.
+ * empty. A rebalance in progress is not stored, so after a failover the group continues from the last stored generation, less its
+ * {@link Departures}.
  */
 final class ClassicGroup extends Group implements ClassicHost {
+    /** Far longer than a broker takes to hear of a new partition. */
+    static final int UNKNOWN_PARTITION_MS = 10_000;
+
     private static final class Member {
         String id;
         ClassicMember value;
@@ -83,7 +87,7 @@ final class ClassicGroup extends Group implements ClassicHost {
         stored.classicMembers().forEach((id, value) -> members.put(id, new Member(id, value)));
         members.values().forEach(this::renewSession);
         state = members.isEmpty() ? GroupState.EMPTY : GroupState.STABLE;
-        // Only a leader notices new partitions, and a group that was converted has none yet.
+        // A head names no leader after a departure, or after a conversion: only a leader notices new partitions.
         boolean needsLeader = leader.isEmpty() && shard.rules.keeps(SafetyRule.LEADERLESS_LOAD_REBALANCES);
         if (!members.isEmpty() && (needsLeader || !shard.rules.keeps(SafetyRule.LOAD_KEEPS_GENERATION))) {
             prepareRebalance();
@@ -424,6 +428,7 @@ final class ClassicGroup extends Group implements ClassicHost {
             }
         }
         if (hasLostMember) {
+            Departures.store(this, members.keySet());
             prepareRebalance();
         }
         completeJoinIfReady();
@@ -464,6 +469,7 @@ final class ClassicGroup extends Group implements ClassicHost {
         List<Member> evicted = members.values().stream().filter(which).toList();
         if (!evicted.isEmpty()) {
             evicted.forEach(member -> detach(member, Refusal.unknownMember().response()));
+            Departures.store(this, members.keySet());
             prepareRebalance();
             completeJoinIfReady();
         }

@@ -274,7 +274,12 @@ final class GroupChecks {
     }
 
     private void checkSameAssignment(GroupImage before, GroupImage after) {
-        if (!assignments(before).equals(assignments(after))) {
+        SortedMap<String, String> expected = assignments(before);
+        // Members may leave a generation only if a load would then replace it.
+        if (after.head() instanceof ClassicHead head && head.leader().isEmpty()) {
+            expected.keySet().retainAll(assignments(after).keySet());
+        }
+        if (!expected.equals(assignments(after))) {
             throw violation(
                     "OneAssignment",
                     "G3",
