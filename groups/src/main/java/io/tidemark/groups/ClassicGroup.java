@@ -72,6 +72,9 @@ final class ClassicGroup extends Group implements ClassicHost {
     /** When the first rebalance of an empty group began, while it waits for more members. */
     private @Nullable Long initialDelayStartMs;
 
+    /** Since when a conversion waits for a partition of this generation. */
+    private @Nullable Long unknownSinceMs;
+
     ClassicGroup(StoredGroup stored, ShardContext shard) {
         super(stored, shard);
         generation = stored.epoch();
@@ -98,6 +101,15 @@ final class ClassicGroup extends Group implements ClassicHost {
     void takeOver() {
         resume();
         prepareRebalance();
+    }
+
+    /** A partition that stays unknown was deleted, and not every leader assigns again by itself then. */
+    void onUnknownPartition() {
+        if (unknownSinceMs == null) {
+            unknownSinceMs = shard.now.monotonicMs();
+        } else if (shard.now.monotonicMs() - unknownSinceMs >= UNKNOWN_PARTITION_MS) {
+            prepareRebalance();
+        }
     }
 
     @Override
@@ -401,6 +413,7 @@ final class ClassicGroup extends Group implements ClassicHost {
         }
         deleteUnusedLists();
         shard.rebalances++;
+        unknownSinceMs = null;
         state = GroupState.STABLE;
     }
 

@@ -31,6 +31,11 @@ final class ClassicGuests implements ClassicHost {
         SYNC
     }
 
+    /** Long enough for the next step of a deployment. */
+    static final int ROLL_MS = 60_000;
+
+    private static final int ROLL_SPEEDUP = 5;
+
     private final ConsumerGroup group;
     private final StoredGroup stored;
     private final ShardContext shard;
@@ -38,6 +43,9 @@ final class ClassicGuests implements ClassicHost {
 
     /** What each guest must send within its rebalance timeout. After a load its next heartbeat starts that time again. */
     private final SortedMap<String, Owed> owed = new TreeMap<>();
+
+    private long rollsUntilMs = Long.MIN_VALUE;
+    private boolean hasWarned;
 
     ClassicGuests(ConsumerGroup group) {
         this.group = group;
@@ -159,6 +167,29 @@ final class ClassicGuests implements ClassicHost {
     private void settle(String id, Owed request) {
         if (owed.remove(id, request)) {
             group.cancel(Timers.Kind.REVOCATION, id);
+        }
+    }
+
+    /** Members or targets change. In a group with guests that is probably one step of many. */
+    void onChange() {
+        if (stored.consumerMembers().values().stream().anyMatch(ConsumerMember::isGuest)) {
+            rollsUntilMs = shard.now.monotonicMs() + ROLL_MS;
+        }
+    }
+
+    /** For the other members. A freed partition is unread until its next owner's heartbeat, and each step of a roll frees some. */
+    int heartbeatIntervalMs(int configuredMs) {
+        return shard.now.monotonicMs() < rollsUntilMs ? Math.max(1, configuredMs / ROLL_SPEEDUP) : configuredMs;
+    }
+
+    /** Warns only once, since each heartbeat tries again. */
+    void onConversionRefused(Refusal refusal) {
+        if (!hasWarned) {
+            hasWarned = true;
+            shard.warnings.put(
+                    stored.id,
+                    "has only classic members, but the coordinator still assigns their partitions: "
+                            + refusal.response().message());
         }
     }
 

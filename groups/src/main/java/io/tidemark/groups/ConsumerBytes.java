@@ -40,7 +40,11 @@ record ConsumerBytes(int version, SortedMap<String, SortedSet<Integer>> partitio
     static Optional<ConsumerBytes> assignment(Bytes bytes) {
         return bytes.size() == 0
                 ? Optional.of(new ConsumerBytes(0, new TreeMap<>(), false))
-                : read(bytes, in -> new ConsumerBytes(natural(in.getShort()), readPartitions(in), skipUserData(in)));
+                : read(bytes, in -> {
+                    int version = natural(in.getShort());
+                    // Some clients leave out the user data's length if they have none.
+                    return new ConsumerBytes(version, readPartitions(in), in.hasRemaining() && skipUserData(in));
+                });
     }
 
     /** The assignment for a member with this subscription. */

@@ -65,6 +65,7 @@ final class ConsumerGroup extends Group {
 
     @Override
     void resume() {
+        guests.onChange();
         if (shard.rules.keeps(SafetyRule.LOAD_STARTS_SESSIONS)) {
             stored.consumerMembers().forEach((id, member) -> renewTimers(id, Ownership.NONE, member));
         }
@@ -177,7 +178,7 @@ final class ConsumerGroup extends Group {
                 id,
                 next.epoch(),
                 timing.sessionTimeoutMs(),
-                timing.heartbeatIntervalMs(),
+                guests.heartbeatIntervalMs(timing.heartbeatIntervalMs()),
                 sendsAssignment ? new TreeSet<>(next.assigned().keySet()) : null);
     }
 
@@ -226,6 +227,9 @@ final class ConsumerGroup extends Group {
         }
         if (isChanged) {
             deleteUnusedLists();
+        }
+        if (isNewTarget || !id.equals(oldId)) {
+            guests.onChange();
         }
         checkedTopicsVersion = shard.topicsVersion;
         shard.rebalances += isNewTarget ? 1 : 0;
@@ -407,6 +411,7 @@ final class ConsumerGroup extends Group {
 
     /** The next heartbeat computes the new target, so that a removal alone always fits in a batch. */
     private void remove(String id) {
+        guests.onChange();
         ConsumerHead head = head();
         long emptySinceMs = stored.consumerMembers().size() == 1 ? shard.now.wallMs() : GroupRecord.NOT_EMPTY;
         ConsumerHead next = new ConsumerHead(

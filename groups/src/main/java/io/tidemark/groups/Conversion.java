@@ -28,7 +28,7 @@ final class Conversion {
     private Conversion() {}
 
     /** The records that make a classic group's members guests. Refuses if that is not possible, or not now. */
-    static List<GroupRecord> forward(Group group) {
+    static List<GroupRecord> forward(ClassicGroup group) {
         ShardContext shard = group.shard;
         Refusal.unless(
                 group.protocolType().equals(Group.CONSUMER_PROTOCOL_TYPE),
@@ -43,7 +43,7 @@ final class Conversion {
         ClassicHead head = (ClassicHead) Objects.requireNonNull(group.stored.head());
         SortedSet<PartitionId> taken = new TreeSet<>();
         SortedMap<String, ConsumerMember> guests = new TreeMap<>();
-        group.stored.classicMembers().forEach((id, member) -> guests.put(id, guestOf(member, head, shard, taken)));
+        group.stored.classicMembers().forEach((id, member) -> guests.put(id, guestOf(member, head, group, taken)));
         if (shard.rules.keeps(SafetyRule.CONVERSION_KEEPS_REVOKING)) {
             guests.replaceAll((id, guest) -> withRevoking(guest, shard.topics, taken));
         }
@@ -55,7 +55,7 @@ final class Conversion {
     }
 
     private static ConsumerMember guestOf(
-            ClassicMember member, ClassicHead head, ShardContext shard, SortedSet<PartitionId> taken) {
+            ClassicMember member, ClassicHead head, ClassicGroup group, SortedSet<PartitionId> taken) {
         Protocol protocol = member.protocol(head.protocol());
         // Such a member is left from an earlier generation, on a replica that has missed its tombstone. It expires.
         if (protocol == null) {
@@ -63,12 +63,13 @@ final class Conversion {
         }
         ConsumerMember guest = GuestMembers.of(member, protocol, REFUSED);
         ConsumerBytes assignment = ConsumerBytes.assignment(member.assignment()).orElseThrow();
-        SortedSet<PartitionId> partitions = assignment.resolve(shard.topics);
+        SortedSet<PartitionId> partitions = assignment.resolve(group.shard.topics);
         // The leader may have heard of a partition before this broker, which would then give it a second owner.
-        Refusal.unless(
-                assignment.allExist(shard.topics),
-                NOT_YET,
-                "the group changes its protocol once all partitions of its classic members exist");
+        if (!assignment.allExist(group.shard.topics)) {
+            group.onUnknownPartition();
+            throw new Refusal(
+                    NOT_YET, "the group changes its protocol once all partitions of its classic members exist");
+        }
         SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
         for (PartitionId partition : partitions) {
             Refusal.unless(
@@ -130,6 +131,7 @@ final class Conversion {
             group.shard.writeOrRefuse(stored, classicRecords(group), GroupError.UNKNOWN_SERVER_ERROR);
         } catch (Refusal noRoom) {
             // Guests work as they are, and the next heartbeat tries again.
+            group.guests.onConversionRefused(noRoom);
             return Optional.empty();
         }
         ClassicGroup classic = new ClassicGroup(stored, group.shard);

@@ -151,8 +151,8 @@ final class GroupRouter {
         heldJoins.check(group, request);
         ConsumerGroup next = group instanceof ConsumerGroup same ? same : new ConsumerGroup(group.stored, shard);
         Supplier<Response> heartbeat = () -> groups.update(next, () -> next.heartbeat(request));
-        return joins && group instanceof ClassicGroup && !group.isEmpty()
-                ? shard.writeFor(group.stored, Conversion.forward(group), heartbeat)
+        return joins && group instanceof ClassicGroup classic && !group.isEmpty()
+                ? shard.writeFor(group.stored, Conversion.forward(classic), heartbeat)
                 : heartbeat.get();
     }
 

@@ -24,6 +24,7 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.model.internal.GroupCopy;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -146,6 +147,7 @@ public final class GroupShard {
     /** @param heapBytesElsewhere the {@link #heapBytes} of the broker's other shards, which share one limit */
     public Decision decide(GroupEvent event, Now now, long heapBytesElsewhere) {
         shard.now = now;
+        shard.warnings.clear();
         shard.memory.bytesElsewhere = heapBytesElsewhere;
         if (event instanceof GroupRequest request) {
             try {
@@ -226,6 +228,11 @@ public final class GroupShard {
                 .forEach((id, group) -> copied.put(id, group.stored.copiedBy(link)));
         copied.values().removeIf(Set::isEmpty);
         return copied;
+    }
+
+    /** What the last decision has for the log, by group. */
+    public SortedMap<String, String> warnings() {
+        return Collections.unmodifiableSortedMap(shard.warnings);
     }
 
     /** As in the last {@link Decision}. */

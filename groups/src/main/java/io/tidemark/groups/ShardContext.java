@@ -25,6 +25,9 @@ final class ShardContext {
     /** The group of each request that has no reply yet, by token. */
     final SortedMap<Long, String> deferred = new TreeMap<>();
 
+    /** What an operator should know of the last decision, by group. */
+    final SortedMap<String, String> warnings = new TreeMap<>();
+
     Topics topics = new Topics(Collections.emptySortedMap());
     long topicsVersion;
     SafetyRules rules = SafetyRules.ALL;

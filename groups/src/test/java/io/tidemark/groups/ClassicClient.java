@@ -26,6 +26,7 @@ final class ClassicClient {
     String topic = "orders";
     int version = 1;
     int generation = -1;
+    int padding;
     private final TestShard shard;
     private long joinToken;
 
@@ -71,7 +72,8 @@ final class ClassicClient {
 
     /** Null if the response is deferred. */
     Response join(int... owned) {
-        shard.send(token -> request(token, subscription(owned), false));
+        byte[] metadata = subscription(owned).toArray();
+        shard.send(token -> request(token, new Bytes(Arrays.copyOf(metadata, metadata.length + padding)), false));
         joinToken = shard.token;
         return takeJoin();
     }

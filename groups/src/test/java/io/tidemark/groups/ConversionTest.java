@@ -406,6 +406,76 @@ final class ConversionTest {
         assertThat(mixed().members()).containsOnlyKeys(old.id, "z");
     }
 
+    @Test
+    void shouldConvertWithAnAssignmentThatEndsBeforeItsUserData() {
+        startClassic();
+        old.join();
+        byte[] whole = assignment(0, 1, 2).toArray();
+        old.sync(Map.of(old.id, new Bytes(Arrays.copyOf(whole, whole.length - Integer.BYTES))));
+
+        assertThat(((Assigned) join(id("z"))).assignment()).isEqualTo(orders(3));
+    }
+
+    @Test
+    void shouldAskForFasterHeartbeatsOnlyForAWhileAfterAChangeAmongGuests() {
+        Assigned z = (Assigned) join(id("z"));
+        assertThat(z.heartbeatIntervalMs()).isEqualTo(1_000);
+        old.rejoin();
+
+        for (int ms = 0; ms < ClassicGuests.ROLL_MS; ms += 5_000) {
+            z = beat(z);
+            assertThat(z.heartbeatIntervalMs()).isEqualTo(200);
+            old.rejoin();
+            shard.advance(5_000);
+        }
+
+        assertThat(beat(z).heartbeatIntervalMs()).isEqualTo(1_000);
+        leave(old.identity());
+        assertThat(beat(z).heartbeatIntervalMs()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldRebalanceAGroupWhoseAssignmentKeepsADeletedTopic() {
+        startClassic();
+        old.join();
+        old.sync(Map.of(old.id, assignment(1, "deleted", 0)));
+
+        for (int ms = 0; ms <= ClassicGroup.UNKNOWN_PARTITION_MS; ms += 1_000) {
+            assertThat(old.heartbeat()).isEqualTo(NONE);
+            assertThat(error(join(id("z")))).isEqualTo(COORDINATOR_LOAD_IN_PROGRESS);
+            shard.advance(1_000);
+        }
+
+        assertThat(old.heartbeat()).isEqualTo(REBALANCE_IN_PROGRESS);
+        old.join();
+        old.sync(Map.of(old.id, assignment(0)));
+        assertThat(error(join(id("z")))).isEqualTo(NONE);
+    }
+
+    @Test
+    void shouldWarnOnceOfAGroupThatIsTooLargeToConvertBack() {
+        ClassicClient second = new ClassicClient(shard);
+        join(id("z"));
+        for (ClassicClient guest : List.of(old, second)) {
+            guest.topic = "absent";
+            guest.padding = GroupSettings.MIN_BATCH_BYTES / 2;
+            guest.rejoin();
+        }
+        leave(id("z"));
+        old.rejoin();
+        second.rejoin();
+
+        assertThat(old.heartbeat()).isEqualTo(NONE);
+        assertThat(shard.shard.warnings().get(GROUP)).contains("bytes for one write");
+        assertThat(old.heartbeat()).isEqualTo(NONE);
+        assertThat(shard.shard.warnings()).isEmpty();
+
+        leave(second.identity());
+        old.rejoin();
+        old.heartbeat();
+        assertThat(classic().members()).containsOnlyKeys(old.id);
+    }
+
     private void use(GroupSettings settings) {
         shard = new TestShard(settings);
         old = new ClassicClient(shard);

@@ -28,6 +28,7 @@ import io.tidemark.groups.Topics;
 import io.tidemark.groups.shell.ShardWriter.Await;
 import io.tidemark.groups.shell.ShardWriter.Entry;
 import io.tidemark.groups.store.RecordCodec;
+import io.tidemark.text.internal.Escapes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Binds a {@link GroupShard} to the shell. */
 record GroupDecider(
@@ -46,6 +49,8 @@ record GroupDecider(
         ExpiryLog expiries,
         SavePacer saves)
         implements Decider<GroupEvent, Response> {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupDecider.class);
+
     @Override
     public GroupEvent firstEvent() {
         return new TopicsChanged(topics.get());
@@ -83,6 +88,7 @@ record GroupDecider(
         Decision decision = shard.decide(event, now, heapBytesElsewhere);
         metrics.rebalanced(shard.rebalances() - rebalances);
         write(decision.records(), now, writer);
+        shard.warnings().forEach((id, text) -> LOG.warn("the group \"{}\" {}", Escapes.printable(id), text));
         if (event instanceof Tick) {
             logExpiries(decision.records(), now);
         }
