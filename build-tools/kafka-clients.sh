@@ -3,11 +3,13 @@
 
 : "${root:?}" "${cache:?}"
 readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4 old_client_version=2.8.2
+# Debian's librdkafka has no share consumer. Confluent's npm package of the second version carries the source of the first.
+readonly librdkafka_version=2.15.1 librdkafka_package_version=1.10.1
 readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard libfaketime
   libsasl2-modules-gssapi-mit python3-gssapi)
 
 # Exports TIDEMARK_KAFKA_CLIENTS: a directory with the jars of each kafka-VERSION, the old client's in kafka-clients-VERSION, and kafkajs-VERSION.
-# With -Pslow it also has kafka-apps-VERSION, which adds Streams and a logger.
+# With -Pslow it also has kafka-apps-VERSION, which adds Streams and a logger, and librdkafka-VERSION.
 # Outside continuous integration, tests whose client is missing are skipped and counted so.
 offer_kafka_clients() {
   local version complete=true
@@ -18,6 +20,9 @@ offer_kafka_clients() {
     cached "kafka-apps-${kafka_versions[-1]}" download_kafka "${kafka_versions[-1]}" -Papps || complete=false
   fi
   provide_other_clients || complete=false
+  if [[ ${maven_options[*]:-} = *-P*slow* ]]; then
+    cached "librdkafka-$librdkafka_version" build_librdkafka || say "MixedQueueIT needs librdkafka, whose build needs cc, make and zlib's headers"
+  fi
   "$complete" && return 0
   [ -z "${CI:-}" ] || exit 69
   say "some tests with Kafka's clients are skipped"
@@ -59,6 +64,14 @@ download_old_client() {
 download_kafkajs() {
   npm install --prefix "$1" --no-save --ignore-scripts --no-audit --no-fund "kafkajs@$kafkajs_version"
 }
+
+# Not optimized, since its test is shorter than its build.
+build_librdkafka() (
+  cd "$1" && npm pack --silent --ignore-scripts "@confluentinc/kafka-javascript@$librdkafka_package_version" &&
+    tar -xzf ./*.tgz && cd package/deps/librdkafka &&
+    ./configure --no-download --enable-zlib --disable-{optimization,debug-symbols,ssl,gssapi,curl,zstd,lz4-ext} &&
+    make -C src -j "$(nproc)" librdkafka.so.1 && cp src/librdkafka.so.1 src/rdkafka.h "$1" && rm -r "${1:?}/package" "$1"/*.tgz
+)
 
 install_kafka_packages() {
   local package missing=()

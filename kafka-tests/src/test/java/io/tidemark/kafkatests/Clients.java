@@ -3,6 +3,7 @@ package io.tidemark.kafkatests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -68,6 +69,14 @@ public final class Clients {
         return command;
     }
 
+    /** The command that runs a main class of these tests with the newest version. */
+    static List<String> newestWithTests(Class<?> main, String... arguments) {
+        List<String> command = kafka(NEWEST, main.getName(), arguments);
+        int classPath = command.indexOf("-cp") + 1;
+        command.set(classPath, command.get(classPath) + File.pathSeparator + Client.testClasses());
+        return command;
+    }
+
     /** The settings with which a Java client logs in. */
     public static Map<String, Object> login(String mechanism, String user, String password) {
         String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
@@ -82,6 +91,11 @@ public final class Clients {
     /** The directory of the module kafkajs. */
     public static Path kafkajs() {
         return provided("kafkajs-2.2.4").resolve("node_modules/kafkajs");
+    }
+
+    /** The directory with the library and the header of a librdkafka that has a share consumer. Only slow tests get it. */
+    static Path librdkafka() {
+        return provided("librdkafka-2.15.1");
     }
 
     /** Skips the test unless {@code present}; in CI, fails it. */

@@ -2,9 +2,7 @@ package io.tidemark.kafkatests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -137,15 +135,8 @@ final class QueueComparisonIT {
                 .allMatch(partition -> partition.isr().size() == replicas);
     }
 
-    private void startWorker(Cluster cluster, Path output) throws IOException, URISyntaxException {
-        List<String> command = Clients.kafka(Clients.NEWEST, QueueWorker.class.getName(), cluster.bootstrap(), "jobs");
-        Path classes = Path.of(QueueWorker.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        int classPath = command.indexOf("-cp") + 1;
-        command.set(classPath, command.get(classPath) + File.pathSeparator + classes);
+    private void startWorker(Cluster cluster, Path output) throws IOException {
+        List<String> command = Clients.newestWithTests(QueueWorker.class, cluster.bootstrap(), "jobs");
         workers.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
