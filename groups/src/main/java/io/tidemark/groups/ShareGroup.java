@@ -16,10 +16,10 @@ import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.share.SharePolicy;
 import io.tidemark.model.StorageFormat;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -208,9 +208,9 @@ final class ShareGroup extends Group {
      * If one of these has no state, it was created after a member had subscribed to it. {@code latest} would skip what was written before
      * the next heartbeat. While the topics are those of the head, a state is missing only because a batch filled up.
      */
-    private Set<String> awaitedTopics(ShareHead head) {
+    private Collection<String> awaitedTopics(ShareHead head) {
         SortedSet<String> topics = subscribedTopics();
-        return ConsumerGroup.hash(shard.topics.partitionCounts(topics)) == head.topicsHash() ? Set.of() : topics;
+        return ConsumerGroup.hash(shard.topics.partitionCounts(topics)) == head.topicsHash() ? List.of() : topics;
     }
 
     private void remove(String id) {

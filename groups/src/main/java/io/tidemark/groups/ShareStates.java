@@ -54,7 +54,7 @@ final class ShareStates {
      *
      * @param awaited the topics that count as added as a whole if they have no state yet
      */
-    List<GroupRecord> starts(Collection<String> topics, Set<String> awaited) {
+    List<GroupRecord> starts(Collection<String> topics, Collection<String> awaited) {
         long ofAdded =
                 shard.rules.keeps(SafetyRule.ADDED_PARTITION_FROM_START) ? ShareState.LOG_START : ShareState.UNSET;
         List<GroupRecord> records = new ArrayList<>();
@@ -118,7 +118,7 @@ final class ShareStates {
         } else if (!ofTopic.containsKey(partition)) {
             // A member can learn of an added partition before its next heartbeat.
             String name = ofTopic.values().iterator().next().topic();
-            shard.writeWhatFits(stored, starts(isCurrent(name, partition) ? List.of(name) : List.of(), Set.of()));
+            shard.writeWhatFits(stored, starts(isCurrent(name, partition) ? List.of(name) : List.of(), List.of()));
         }
         Progress old = ofTopic.get(partition);
         if (old != null && request.leaderEpoch() < old.fence().leaderEpoch()) {
@@ -218,7 +218,7 @@ final class ShareStates {
             }
         });
         Map<RecordKey, GroupRecord> records = new LinkedHashMap<>();
-        Stream.of(List.of(head), starts(topics, Set.of()), moves)
+        Stream.of(List.of(head), starts(topics, List.of()), moves)
                 .flatMap(List::stream)
                 .forEach(record -> records.put(record.key(), record));
         shard.writeOrRefuse(stored, List.copyOf(records.values()), GroupError.INVALID_REQUEST);
