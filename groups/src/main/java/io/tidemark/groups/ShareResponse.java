@@ -34,7 +34,7 @@ public sealed interface ShareResponse extends Response {
     record ShareDescription(GroupState state, int epoch, SortedMap<String, Member> members) implements ShareResponse {}
 
     /**
-     * A state with dead or delayed runs, which needs a leader even if no member fetches.
+     * A state with held, dead or delayed runs, which needs a leader even if no member fetches.
      *
      * @param leaderEpoch of its claim; -1 if it has none
      */
