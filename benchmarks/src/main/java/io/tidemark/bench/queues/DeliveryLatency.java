@@ -11,7 +11,7 @@ record DeliveryLatency(Plan plan, Scores scores) {
     private static final int RECORDS = 3_000;
 
     void measure() throws Exception {
-        plan.alternate(plan.warmUp().dividedBy(2), scores, (cluster, scope) -> {
+        plan.alternate(plan.warmUp().dividedBy(3), scores, (cluster, scope) -> {
             Jobs jobs = scope.add(new Jobs(cluster, Plan.PARTITIONS, 1, 0));
             String queue = cluster.queue(cluster.newName(), Map.of());
             Members members = scope.add(new Members(jobs, MEMBERS, () -> JavaWorker.withDefaults(jobs, queue)));

@@ -6,7 +6,7 @@ import java.util.Map;
 /** Members with default settings drain one backlog, as a new queue in each round. */
 record Drain(Plan plan, Scores scores) {
     private static final int MEMBERS = 6;
-    private static final int RECORDS = 900_000;
+    private static final int RECORDS = 480_000;
     /** Some heartbeats, after which each member has its final assignment. */
     private static final Duration SETTLING = Duration.ofSeconds(3);
 

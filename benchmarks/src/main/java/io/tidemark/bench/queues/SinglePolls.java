@@ -5,7 +5,7 @@ import java.util.Map;
 /** Many members take one record a poll, from a new backlog in each round. */
 record SinglePolls(Plan plan, Scores scores) {
     private static final int MEMBERS = 32;
-    private static final int RECORDS = 18_000;
+    private static final int RECORDS = 9_000;
 
     void measure() throws Exception {
         plan.alternate(plan.warmUp(), scores, (cluster, scope) -> {
