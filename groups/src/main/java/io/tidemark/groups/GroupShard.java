@@ -279,7 +279,7 @@ public final class GroupShard {
         return all;
     }
 
-    /** The states of queues that have dead or delayed runs. */
+    /** The states of queues that have held, dead or delayed runs. */
     public List<ShareResponse.Unattended> unattended() {
         return groups.queues().stream()
                 .filter(queue -> !groups.unreadable().contains(queue.stored.id))
