@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
 /** Kafka's share consumer. It runs only with the newest client on the class path. */
@@ -43,11 +44,16 @@ final class KafkaQueueClient implements QueueClient {
     public Set<Integer> acknowledge(Function<Job, QueueEventType> how) {
         held.forEach(record -> consumer.acknowledge(
                 record, AcknowledgeType.valueOf(how.apply(job(record)).name())));
-        return consumer.commitSync(TIMEOUT).entrySet().stream()
-                .filter(failure -> failure.getValue().isEmpty())
-                .map(Map.Entry::getKey)
-                .map(partition -> key(partition.topic(), partition.partition()))
-                .collect(Collectors.toSet());
+        try {
+            return consumer.commitSync(TIMEOUT).entrySet().stream()
+                    .filter(failure -> failure.getValue().isEmpty())
+                    .map(Map.Entry::getKey)
+                    .map(partition -> key(partition.topic(), partition.partition()))
+                    .collect(Collectors.toSet());
+        } catch (TimeoutException unknown) {
+            // The client reports its timeout either for each partition, or for the whole call.
+            return Set.of();
+        }
     }
 
     @Override
