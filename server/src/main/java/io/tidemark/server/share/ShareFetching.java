@@ -171,6 +171,7 @@ final class ShareFetching implements QueueLock.Settling {
             isFull = true;
             return false;
         }
+        batches = BatchHoles.skipLeading(batches, read.batches().get(0), offset);
         boolean readsNew = offset >= state.next();
         SharePartition.Acquisition acquired =
                 state.acquire(exchange.holder(), offset, batches, asked.maxRecords() - records, asked.isExact());

@@ -104,7 +104,7 @@ final class ShareRoute implements ShareHost.Coordinators, SharePeers.Receiver {
         partitions.forEach(localLeader);
     }
 
-    /** From now on, looks for stored states with dead or delayed runs. A coordinator that has never had a queue needs no timer. */
+    /** From now on, looks for stored states that need a leader. A coordinator that has never had a queue needs no timer. */
     void startLooking() {
         if (!isLooking.get() && isLooking.compareAndSet(false, true)) {
             scheduler.schedule(ATTEND_INTERVAL, this::look);

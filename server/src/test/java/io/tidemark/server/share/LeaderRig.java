@@ -20,7 +20,9 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.Codec;
+import io.tidemark.record.LogRecord;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
@@ -209,6 +211,13 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
                 byLastOffset.put(batch.lastOffset(), batch.bytes());
             }
             watchers.forEach(Runnable::run);
+        }
+
+        /** Leaves only these records of the first batch. */
+        void compact(Long... kept) {
+            RecordBatch batch = RecordBatch.at(byLastOffset.firstEntry().getValue(), 0);
+            List<LogRecord> records = batch.select((key, offset) -> List.of(kept).contains(offset));
+            byLastOffset.put(batch.lastOffset(), BatchCompactor.retain(batch, records, OptionalLong.empty()));
         }
 
         void seek(long offset) {

@@ -23,4 +23,19 @@ final class RemovedRecordsTest {
 
         assertThat(ann.fetch(5).text()).isEqualTo("p0 2000-2004x1");
     }
+
+    /** KAFKA-17351. */
+    @Test
+    void shouldSpendNoFetchOnOffsetsThatCompactionHasEmptied() {
+        rig.first.append(2, 1_000);
+        ann.fetch(10);
+        ann.acknowledge(new Acknowledgement(0, 9, Acknowledgement.Type.RELEASE));
+
+        rig.first.compact(7L, 500L);
+
+        assertThat(ann.fetch(1).text()).isEqualTo("p0 7-7x2");
+        assertThat(ann.fetch(1).text()).isEqualTo("p0 500-500x1");
+        assertThat(ann.fetch(1).text()).isEqualTo("p0 1000-1000x1");
+        assertThat(rig.first.stored.runs()).hasSize(3);
+    }
 }
