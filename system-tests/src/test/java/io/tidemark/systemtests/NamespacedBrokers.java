@@ -1,5 +1,7 @@
 package io.tidemark.systemtests;
 
+import static org.awaitility.Awaitility.await;
+
 import io.tidemark.chaos.broker.ChaosBroker;
 import io.tidemark.chaos.broker.Switches;
 import io.tidemark.chaos.cluster.Distribution;
@@ -9,6 +11,7 @@ import io.tidemark.model.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,11 +45,16 @@ final class NamespacedBrokers {
         return List.of(new Endpoint(NEAR, 9001), new Endpoint(NEAR, 9002), new Endpoint(FAR, 9003));
     }
 
+    /** Broker 1 becomes the controller. A short fault of a controller can end before its successor has moved a leader. */
     void start() throws IOException {
         HOST.create();
         String zooKeeper = HOME.resolve("bin/tidemark-zookeeper").toString();
         launch("zookeeper", List.of(zooKeeper, "--data-dir", "data", "--port", "9000", "--host", NEAR));
-        for (int id = 1; id <= FAR_BROKER; id++) {
+        startBroker(1, bootstrap().get(0));
+        await().atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(() -> log(1).stream().anyMatch(line -> line.contains("is the active controller")));
+        for (int id = 2; id <= FAR_BROKER; id++) {
             startBroker(id, bootstrap().get(id - 1));
         }
     }
