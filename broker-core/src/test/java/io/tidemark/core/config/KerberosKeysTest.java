@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.config.internal.KerberosConfig;
 import io.tidemark.core.config.internal.KerberosNames;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +112,23 @@ final class KerberosKeysTest {
                     .as(name)
                     .isEqualTo(outcome(() -> kafkas.shortName(KerberosName.parse(name))));
         }
+    }
+
+    @Test
+    void shouldRefuseANameThatHasLostALetterInDecoding() {
+        KerberosNames names = new KerberosNames("DEFAULT");
+        String name = "jürgen@HOME";
+        String garbled = new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+
+        assertThat(names.principal(name, "HOME").name()).isEqualTo("jürgen");
+        assertThat(outcome(() -> names.principal(garbled, "HOME").name())).isEmpty();
+    }
+
+    @Test
+    void shouldTakeALastDefaultInAnyCase() {
+        KerberosNames names = new KerberosNames("RULE:[2:$2], default");
+
+        assertThat(names.principal("ann@HOME", "HOME").name()).isEqualTo("ann");
     }
 
     private static Optional<String> outcome(Callable<String> mapping) {

@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules of {@code sasl.kerberos.principal.to.local.rules}, which mean what they do in Kafka. Immutable. */
 public final class KerberosNames {
-    private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*(?=RULE:|DEFAULT)");
+    private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*(?=RULE:|DEFAULT|(?i:default)$)");
     private static final Pattern RULE = Pattern.compile("RULE:\\[(?<count>\\d):(?<format>[^]]*)]"
             + "(?:\\((?<filter>[^)]*)\\))?(?:s/(?<from>[^/]*)/(?<to>[^/]*)/(?<all>g)?)?/?(?<case>[LU])?");
     private static final Pattern REFERENCE = Pattern.compile("\\$(\\d*)");
     private static final Pattern NAME = Pattern.compile("([^/@]+(?:/[^/@]+)?)@([^/@]+)");
+
+    /** The JDK puts it for each byte that is not UTF-8, so different users would get one name. */
+    private static final int UNDECODABLE = 0xFFFD;
 
     private final String text;
     private final List<Rule> rules = new ArrayList<>();
@@ -49,7 +52,8 @@ public final class KerberosNames {
     private static Rule parse(String text) {
         Matcher rule = RULE.matcher(text);
         if (!rule.matches()) {
-            throw new IllegalArgumentException("expected DEFAULT or RULE:[N:FORMAT](FILTER)s/PATTERN/REPLACEMENT/");
+            throw new IllegalArgumentException("expected DEFAULT or RULE:[N:FORMAT](FILTER)s/PATTERN/REPLACEMENT/"
+                    + ", and a comma between two rules");
         }
         int count = Integer.parseInt(rule.group("count"));
         String format = rule.group("format");
@@ -96,6 +100,9 @@ public final class KerberosNames {
      * @throws IllegalArgumentException if that is no principal
      */
     public Principal principal(String kerberosName, String defaultRealm) {
+        if (kerberosName.indexOf(UNDECODABLE) >= 0) {
+            throw new IllegalArgumentException("it is not UTF-8");
+        }
         Matcher name = NAME.matcher(kerberosName);
         if (!name.matches()) {
             throw new IllegalArgumentException("it is neither NAME@REALM nor NAME/HOST@REALM");
