@@ -18,10 +18,14 @@ import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.admin.kadmin.local.LocalKadmin;
 import org.apache.kerby.kerberos.kerb.admin.kadmin.local.LocalKadminImpl;
 import org.apache.kerby.kerberos.kerb.crypto.EncryptionHandler;
+import org.apache.kerby.kerberos.kerb.keytab.Keytab;
+import org.apache.kerby.kerberos.kerb.keytab.KeytabEntry;
 import org.apache.kerby.kerberos.kerb.server.KdcConfigKey;
 import org.apache.kerby.kerberos.kerb.server.KdcServer;
+import org.apache.kerby.kerberos.kerb.type.KerberosTime;
 import org.apache.kerby.kerberos.kerb.type.base.EncryptionKey;
 import org.apache.kerby.kerberos.kerb.type.base.EncryptionType;
+import org.apache.kerby.kerberos.kerb.type.base.PrincipalName;
 
 /** A KDC on loopback. Until it is closed, it is this JVM's Kerberos configuration, so there can be only one at a time. */
 final class Kdc implements AutoCloseable {
@@ -103,6 +107,14 @@ final class Kdc implements AutoCloseable {
     /** Adds the current key to a keytab. */
     void export(String name, Path keytab) throws KrbException {
         admin.exportKeytab(keytab.toFile(), name + "@" + REALM);
+    }
+
+    /** Adds the current key to a keytab under another name and version. */
+    void exportAs(String name, String label, int version, Path keytab) throws KrbException, IOException {
+        Keytab entries = Keytab.loadKeytab(keytab.toFile());
+        entries.addEntry(
+                new KeytabEntry(new PrincipalName(label + "@" + REALM), KerberosTime.now(), version, key(name)));
+        entries.store(keytab.toFile());
     }
 
     void rotate(String name) throws KrbException {

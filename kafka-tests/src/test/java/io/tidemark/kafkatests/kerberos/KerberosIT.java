@@ -297,11 +297,48 @@ final class KerberosIT {
         assertThat(load.get()).isTrue();
     }
 
+    /** Keytabs for Active Directory are made by hand, and it ignores case and gives all names of an account one key. */
+    @ParameterizedTest
+    @CsvSource({
+        "kafka/zero, kafka/zero, 0",
+        "kafka/same, kafka/same, 1",
+        "kafka/upper, KAFKA/UPPER, 1",
+        "kafka/alias, kafka/account, 1"
+    })
+    void shouldFindAKeyThatTheKeytabLabelsOtherwise(String service, String label, int version) throws Exception {
+        kdc.create("unused.keytab", service);
+        Subject before = Kdc.logIn(APP, clientKeytab);
+        byte[] original = Files.readAllBytes(keytab);
+        try {
+            kdc.exportAs(service, label, version, keytab);
+            RawLogin.logIn(address, before, service);
+
+            kdc.rotate(service);
+            kdc.exportAs(service, label, version, keytab);
+
+            RawLogin.logIn(address, Kdc.logIn(APP, clientKeytab), service);
+            RawLogin.logIn(address, before, service);
+        } finally {
+            // Together the cases have more keys than an alias is tried with.
+            Files.write(keytab, original);
+        }
+    }
+
+    @Test
+    void shouldNameATicketThatComesWithoutAHandshake() throws Exception {
+        byte[] token = RawLogin.firstToken(RawLogin.client(SERVICE), Kdc.logIn(APP, clientKeytab));
+
+        assertLogged(() -> RawLogin.sendBare(address, token), IOException.class, "without SaslHandshake");
+    }
+
     @Test
     void shouldKeepItsKeysAndReportAKeytabThatIsGone() throws Exception {
         Path away = Files.move(keytab, directory.resolve("away"));
         try {
-            RawLogin.logIn(address, Kdc.logIn(APP, clientKeytab), SERVICE);
+            Subject app = Kdc.logIn(APP, clientKeytab);
+            // A ticket without a key makes the broker read the file now.
+            assertRefused(() -> RawLogin.logIn(address, app, "other/localhost"), "has no key");
+            RawLogin.logIn(address, app, SERVICE);
 
             assertThat(operator.run("cluster health -o json").out())
                     .contains("keytab-unusable", "a restart would fail");

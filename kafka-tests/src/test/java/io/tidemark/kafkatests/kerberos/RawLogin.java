@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.Endpoint;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
@@ -40,6 +41,17 @@ final class RawLogin implements AutoCloseable {
         byte[] first = firstToken(client, subject);
         try (RawLogin login = new RawLogin(address)) {
             assertThat(login.send(client.evaluateChallenge(login.send(first)))).isEmpty();
+        }
+    }
+
+    /** As clients did before KIP-43. Waits for a response. */
+    static void sendBare(String address, byte[] token) throws IOException {
+        Endpoint broker = Endpoint.parse(address);
+        try (Socket bare = new Socket(broker.host(), broker.port())) {
+            DataOutputStream out = new DataOutputStream(bare.getOutputStream());
+            out.writeInt(token.length);
+            out.write(token);
+            var unused = new DataInputStream(bare.getInputStream()).readInt();
         }
     }
 

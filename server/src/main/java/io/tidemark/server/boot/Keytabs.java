@@ -63,7 +63,7 @@ final class Keytabs implements HealthCheck {
         }
     }
 
-    /** Each login reads its keytab too. This finds a damaged one while nobody logs in. */
+    /** A ticket that no key opens reads its keytab too. This finds removed keys, and a damaged file. */
     void watch(BrokerRuntime runtime) {
         if (!byListener.isEmpty()) {
             runtime.loops()

@@ -18,6 +18,9 @@ final class FrameCheck {
 
     private static final int START_BYTES = 8;
 
+    /** The first byte of a GSS token (RFC 2743, 3.1). */
+    private static final int GSS_TAG = 0x60;
+
     /** @param frameBytes with the length prefix */
     record Start(int frameBytes, int apiKey, int version, boolean pipelined) {}
 
@@ -71,6 +74,11 @@ final class FrameCheck {
         }
         if (key == SaslAuthenticateMessages.API.key()) {
             return SaslAuthenticateMessages.API;
+        }
+        if ((key >> Byte.SIZE) == GSS_TAG) {
+            throw new Violation(
+                    Reason.UNSUPPORTED,
+                    "GSSAPI: a ticket came without SaslHandshake; use a client that supports Kerberos with Kafka 4");
         }
         throw new Violation(Reason.UNSUPPORTED, "API key " + key + " is not supported");
     }

@@ -5,9 +5,10 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.security.LoginQueue;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,24 +55,56 @@ final class KerberosSession implements SaslSession {
     }
 
     private SaslStep checkTicket(byte[] token) {
-        acceptor.keytab().reload();
-        List<KerberosKey> keys = acceptor.keytab().keys();
-        // Without a host's name, the server accepts each host that has a key.
+        TicketLabel label = TicketLabel.of(token).orElse(null);
+        if (label == null) {
+            return TicketFailures.refuse("the message holds no Kerberos ticket");
+        }
+        ServiceKeytab keytab = acceptor.keytab();
+        Map<KerberosKey, String> failures = new LinkedHashMap<>();
+        Optional<SaslStep> verdict = tryKeys(token, label.candidates(keytab.keys()), failures);
+        if (verdict.isPresent()) {
+            return verdict.get();
+        }
+        // The key may be new.
+        keytab.reload();
+        List<KerberosKey> keys = keytab.keys();
+        return tryKeys(token, label.candidates(keys), failures)
+                .orElseGet(() -> TicketFailures.ofKey(label, keys, failures.values()));
+    }
+
+    /** One at a time, since the JDK tries only one of those that it is given. Skips the keys in {@code failures}, and adds to it. */
+    private Optional<SaslStep> tryKeys(byte[] token, List<KerberosKey> keys, Map<KerberosKey, String> failures) {
+        for (KerberosKey key : keys) {
+            if (failures.containsKey(key)) {
+                continue;
+            }
+            try {
+                return Optional.of(accept(token, key));
+            } catch (PrivilegedActionException | SaslException | RuntimeException e) {
+                // The JDK's decoders throw unchecked exceptions too.
+                String detail = TicketFailures.detail(e);
+                Optional<SaslStep> verdict = TicketFailures.ofOpened(detail);
+                if (verdict.isPresent()) {
+                    return verdict;
+                }
+                failures.put(key, detail);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private SaslStep accept(byte[] token, KerberosKey key) throws PrivilegedActionException, SaslException {
+        // Without a host's name, the server accepts the key for any host.
         PrivilegedExceptionAction<SaslServer> create = () -> Sasl.createSaslServer(
                 KerberosConfig.GSSAPI,
                 acceptor.config().service(),
                 null,
                 Map.of(Sasl.QOP, "auth"),
                 KerberosSession::ignoreAuthorizationId);
-        try {
-            SaslServer created = Subject.doAs(new Subject(true, Set.of(), Set.of(), new LinkedHashSet<>(keys)), create);
-            byte[] reply = created.evaluateResponse(token);
-            server = created;
-            return new SaslStep.Challenge(reply);
-        } catch (PrivilegedActionException | SaslException | RuntimeException e) {
-            // The JDK's decoders throw unchecked exceptions too.
-            return TicketFailures.explain(e, token, keys);
-        }
+        SaslServer created = Subject.doAs(new Subject(true, Set.of(), Set.of(), Set.of(key)), create);
+        byte[] reply = created.evaluateResponse(token);
+        server = created;
+        return new SaslStep.Challenge(reply);
     }
 
     private SaslStep proceed(SaslServer started, byte[] token) {

@@ -20,11 +20,12 @@ final class KeytabFormat {
     static List<KerberosKey> keys(byte[] content) throws IOException {
         ByteBuffer rest = ByteBuffer.wrap(content);
         if (rest.remaining() < Short.BYTES || rest.getShort() != VERSION_2) {
-            throw new IOException("it is not a keytab");
+            throw new IOException("it is not a keytab; copy it as binary data, and decode it if it is Base64");
         }
         List<KerberosKey> keys = new ArrayList<>();
         try {
-            while (rest.hasRemaining()) {
+            // As MIT's tools do, ignore the line end that a script may have added.
+            while (rest.remaining() >= Integer.BYTES) {
                 // A removed entry leaves a hole, whose length is negative. The length 0 ends the entries.
                 int length = rest.getInt();
                 if (length == 0) {
@@ -40,6 +41,11 @@ final class KeytabFormat {
             throw new IOException("its entry " + (keys.size() + 1) + " is damaged or incomplete");
         }
         return keys;
+    }
+
+    /** Whether the key's name begins so, in any case. */
+    static boolean hasPrefix(KerberosKey key, String prefix) {
+        return key.getPrincipal().getName().regionMatches(true, 0, prefix, 0, prefix.length());
     }
 
     private static KerberosKey key(ByteBuffer entry) {

@@ -65,7 +65,7 @@ public final class ServiceKeytab implements HealthCheck {
 
     private static List<KerberosKey> select(byte[] content, String service) throws IOException {
         List<KerberosKey> own = KeytabFormat.keys(content).stream()
-                .filter(key -> key.getPrincipal().getName().startsWith(service + "/"))
+                .filter(key -> KeytabFormat.hasPrefix(key, service + "/"))
                 .toList();
         if (own.isEmpty()) {
             throw new IOException("it has no key for " + service + "/HOST; check sasl.kerberos.service.name");
@@ -116,7 +116,7 @@ public final class ServiceKeytab implements HealthCheck {
     public Optional<String> warning(String host) {
         String name = service + "/" + host.toLowerCase(Locale.ROOT);
         List<KerberosKey> ofHost = keys.stream()
-                .filter(key -> key.getPrincipal().getName().startsWith(name + "@"))
+                .filter(key -> KeytabFormat.hasPrefix(key, name + "@"))
                 .toList();
         if (ofHost.isEmpty()) {
             return Optional.of(file + " has no key for " + name + ", only for " + describe());

@@ -1,8 +1,10 @@
 package io.tidemark.server.kafka.sasl;
 
 import io.tidemark.text.internal.Escapes;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.security.auth.kerberos.KerberosKey;
@@ -16,26 +18,24 @@ final class TicketFailures {
 
     private TicketFailures() {}
 
-    /** @param token the client's first */
-    static SaslStep explain(Exception thrown, byte[] token, List<KerberosKey> keys) {
-        String detail = detail(thrown);
+    /** The verdict on a ticket that a key has opened; empty if another key may do better. */
+    static Optional<SaslStep> ofOpened(String detail) {
         Matcher code = CODE.matcher(detail);
         return switch (code.find() ? code.group(1) : "") {
-            case "32" -> refuse("the ticket has expired");
+            case "32" -> Optional.of(refuse("the ticket has expired"));
             // Both happen to clients that do nothing wrong, and pass (KAFKA-7119).
-            case "33" -> retry("the ticket is not valid yet; compare the clocks of the KDC and the broker");
-            case "34" -> retry("the request is a replay");
-            case "37" -> refuse("the clocks of the client and the broker differ by too much");
-            default ->
-                TicketLabel.of(token)
-                        .map(label -> ofKey(label, keys, detail))
-                        .orElseGet(() -> refuse("the message holds no Kerberos ticket"));
+            case "33" ->
+                Optional.of(retry("the ticket is not valid yet; compare the clocks of the KDC and the broker"));
+            case "34" -> Optional.of(retry("the request is a replay"));
+            case "37" -> Optional.of(refuse("the clocks of the client and the broker differ by too much"));
+            default -> Optional.empty();
         };
     }
 
-    private static SaslStep ofKey(TicketLabel label, List<KerberosKey> keys, String detail) {
+    /** @param failures the JDK's, for each key that was tried */
+    static SaslStep ofKey(TicketLabel label, List<KerberosKey> keys, Collection<String> failures) {
         List<Integer> versions = keys.stream()
-                .filter(key -> key.getPrincipal().getName().equals(label.service()))
+                .filter(label::names)
                 .map(KerberosKey::getVersionNumber)
                 .toList();
         if (versions.isEmpty()) {
@@ -46,6 +46,7 @@ final class TicketFailures {
             // A KDC uses a new key at once, before anybody can have copied it to the broker.
             return retry(ticket + ", which the keytab does not have yet");
         }
+        String detail = failures.stream().findFirst().orElse("no key has its encryption type " + label.keyType());
         return refuse(ticket + (versions.contains(label.keyVersion()) ? ": " : ", which the keytab lacks: ") + detail);
     }
 

@@ -5,16 +5,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import javax.security.auth.kerberos.KerberosKey;
 
 /**
- * The unencrypted part of a ticket (RFC 4120, 5.3). Anybody can write it, so it only explains a failure.
+ * The unencrypted part of a ticket (RFC 4120, 5.3). Anybody can write it, so it only chooses among the service's keys, and
+ * explains a failure.
  *
  * @param service such as {@code kafka/host@REALM}
  * @param keyVersion 0 if it is not stated
  */
-record TicketLabel(String service, int keyVersion) {
+record TicketLabel(String service, int keyVersion, int keyType) {
+    /** Bounds the work for one ticket. */
+    static final int MAX_KEYS = 8;
+
     private static final int INTEGER = 0x02;
     private static final int OID = 0x06;
     private static final int STRING = 0x1b;
@@ -40,12 +49,38 @@ record TicketLabel(String service, int keyVersion) {
             }
             String service = String.join("/", components) + "@" + UTF_8.decode(descend(ticket, FIELD + 1, STRING));
             ByteBuffer version = descend(ticket, FIELD + 3, SEQUENCE, FIELD + 1, INTEGER);
+            ByteBuffer type = descend(ticket, FIELD + 3, SEQUENCE, FIELD, INTEGER);
             return components.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new TicketLabel(service, number(version, version.remaining())));
+                    : Optional.of(new TicketLabel(
+                            service, number(version, version.remaining()), number(type, type.remaining())));
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Active Directory ignores case, and a ticket has the name as its client wrote it. */
+    boolean names(KerberosKey key) {
+        return key.getPrincipal().getName().equalsIgnoreCase(service);
+    }
+
+    /**
+     * The keys that may open the ticket, the likeliest first. A keytab's versions may be wrong, and all names of an account of Active
+     * Directory have one key, so a host without keys may be another's alias.
+     */
+    List<KerberosKey> candidates(List<KerberosKey> keys) {
+        boolean isKnown = keys.stream().anyMatch(this::names);
+        String ownService = service.split("/", -1)[0];
+        List<KerberosKey> newestFirst = new ArrayList<>(keys);
+        Collections.reverse(newestFirst);
+        Set<ByteBuffer> secrets = new HashSet<>();
+        return newestFirst.stream()
+                .filter(key -> key.getKeyType() == keyType)
+                .filter(key -> isKnown ? names(key) : KeytabFormat.hasPrefix(key, ownService + "/"))
+                .sorted(Comparator.comparing(key -> key.getVersionNumber() != keyVersion))
+                .filter(key -> secrets.add(ByteBuffer.wrap(key.getEncoded())))
+                .limit(MAX_KEYS)
+                .toList();
     }
 
     private static ByteBuffer descend(ByteBuffer values, int... tags) {

@@ -11,7 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.security.auth.kerberos.KerberosKey;
+import javax.security.auth.kerberos.KerberosPrincipal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,7 +80,7 @@ final class ServiceKeytabTest {
         Path file = write(entry("HTTP", "a", 1, AES));
         assertThatThrownBy(() -> new ServiceKeytab(file, "kafka")).hasMessageContaining("no key for kafka/HOST");
         Files.writeString(file, "BQIAAAB");
-        assertThatThrownBy(() -> new ServiceKeytab(file, "kafka")).hasMessage("it is not a keytab");
+        assertThatThrownBy(() -> new ServiceKeytab(file, "kafka")).hasMessageStartingWith("it is not a keytab");
         write(new byte[ServiceKeytab.MAX_BYTES]);
         assertThatThrownBy(() -> new ServiceKeytab(file, "kafka")).hasMessageContaining("larger than");
         assertThatThrownBy(() -> new ServiceKeytab(directory, "kafka")).hasMessageContaining("no such file");
@@ -113,5 +117,27 @@ final class ServiceKeytabTest {
                 assertThat(e).hasMessageNotContaining("sixteen");
             }
         }
+    }
+
+    @Test
+    void shouldTryTheNamedVersionFirstAndThenAFewOfTheNewest() {
+        List<KerberosKey> keys = IntStream.rangeClosed(1, 20)
+                .mapToObj(version ->
+                        new KerberosKey(new KerberosPrincipal("kafka/a@R"), new byte[] {(byte) version}, AES, version))
+                .toList();
+
+        assertThat(new TicketLabel("kafka/A@R", 3, AES).candidates(keys))
+                .map(KerberosKey::getVersionNumber)
+                .hasSize(TicketLabel.MAX_KEYS)
+                .startsWith(3, 20, 19);
+        assertThat(new TicketLabel("kafka/a@R", 3, RC4).candidates(keys)).isEmpty();
+        assertThat(new TicketLabel("HTTP/a@R", 3, AES).candidates(keys)).isEmpty();
+    }
+
+    @Test
+    void shouldIgnoreALineEndAfterTheLastEntry() throws IOException {
+        Path file = write(entry("kafka", "a", 1, AES), new byte[] {'\r', '\n'});
+
+        assertThat(new ServiceKeytab(file, "kafka").describe()).isEqualTo("kafka/a@R (version 1)");
     }
 }
