@@ -35,7 +35,7 @@ final class ProtocolRollIT {
     private static final int MEMBERS = Integer.getInteger("tidemark.roll.members", 6);
     private static final int LOAD_INTERVAL_MS = 200;
 
-    /** A partition waits for its next owner's heartbeat, whose phase is chance, so two runs differ by up to this interval. */
+    /** A partition waits for its next owner's heartbeat, whose phase is chance, so one group's runs differ by up to this. */
     private static final int HEARTBEAT_MS = 5_000;
 
     /** So that all groups have one coordinator. */
@@ -56,7 +56,7 @@ final class ProtocolRollIT {
         }
         assertThat(ours)
                 .allSatisfy((style, outcome) ->
-                        assertThat(outcome).isEqualTo(new Outcome(0, 0, outcome.longestPauseMs(), "")));
+                        assertThat(outcome).isEqualTo(new Outcome(0, 0, outcome.pausesMs(), "")));
 
         try (Cluster cluster = new KafkaCluster(directory.resolve("kafka"), 1, SETTINGS)) {
             Map<Style, Outcome> theirs = roll("Kafka", cluster, 1, admin -> {});
@@ -65,7 +65,15 @@ final class ProtocolRollIT {
                     .isNotEmpty()
                     .allSatisfy((style, outcome) -> assertThat(ours.get(style).longestPauseMs())
                             .isLessThan(outcome.longestPauseMs() + HEARTBEAT_MS));
+            assertThat(longestPauseMs(ours)).isLessThanOrEqualTo(longestPauseMs(theirs));
         }
+    }
+
+    private static long longestPauseMs(Map<Style, Outcome> outcomes) {
+        return outcomes.values().stream()
+                .mapToLong(Outcome::longestPauseMs)
+                .max()
+                .orElseThrow();
     }
 
     @Test
@@ -133,6 +141,7 @@ final class ProtocolRollIT {
         groups.forEach(group -> outcomes.put(group.style, group.outcome(end)));
         outcomes.forEach((style, outcome) ->
                 System.out.printf("%s, %s, %d records: %s%n", name, style, end * RollingGroup.PARTITIONS, outcome));
+        System.out.printf("%s, longest pause: %d ms%n", name, longestPauseMs(outcomes));
         return outcomes;
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,11 @@ final class RollingGroup {
     }
 
     /** @param failure of the first client that failed; otherwise empty */
-    record Outcome(long missing, long repeated, long longestPauseMs, String failure) {}
+    record Outcome(long missing, long repeated, List<Long> pausesMs, String failure) {
+        long longestPauseMs() {
+            return Collections.max(pausesMs);
+        }
+    }
 
     private record Instance(String clientId, boolean isUpgraded, Member member) {}
 
@@ -80,9 +85,11 @@ final class RollingGroup {
     private final Map<Integer, Instance> instances = new TreeMap<>();
     private final BitSet read = new BitSet();
     private final Map<Integer, Long> lastReadMs = new HashMap<>();
+    /** The longest pause of a partition in each step. */
+    private final List<Long> pausesMs = new ArrayList<>();
+
     private int started;
     private long repeated;
-    private long longestPauseMs;
     private String failure = "";
 
     RollingGroup(Style style, String bootstrap, LongSupplier clockMs) {
@@ -95,6 +102,7 @@ final class RollingGroup {
     void replace(int seat, boolean isUpgraded) throws Exception {
         Instance old = instances.get(seat);
         if (old != null) {
+            beginStep();
             old.member().stop().close();
         }
         String clientId = "instance-" + started++;
@@ -165,8 +173,16 @@ final class RollingGroup {
         repeated += read.get(index) ? 1 : 0;
         read.set(index);
         long nowMs = clockMs.getAsLong();
-        longestPauseMs = Math.max(longestPauseMs, nowMs - lastReadMs.getOrDefault(partition, nowMs));
+        long pauseMs = nowMs - lastReadMs.getOrDefault(partition, nowMs);
         lastReadMs.put(partition, nowMs);
+        int step = pausesMs.size() - 1;
+        if (step >= 0) {
+            pausesMs.set(step, Math.max(pausesMs.get(step), pauseMs));
+        }
+    }
+
+    private synchronized void beginStep() {
+        pausesMs.add(0L);
     }
 
     private synchronized void onFailure(Exception cause) {
@@ -202,7 +218,7 @@ final class RollingGroup {
         return new Outcome(
                 (long) end * PARTITIONS - read.get(0, end * PARTITIONS).cardinality(),
                 repeated,
-                longestPauseMs,
+                List.copyOf(pausesMs),
                 failure);
     }
 
