@@ -157,6 +157,18 @@ public final class SharePartition {
         return new Read(ready.first(), (int) Math.min(Integer.MAX_VALUE, end - ready.first()));
     }
 
+    /** Whether {@link #nextRead} is for a last attempt. */
+    public boolean isLastAttemptNext() {
+        Span ready = spans.firstReady(0, next);
+        return ready != null && isAtLimit(ready.state().deliveries() + 1);
+    }
+
+    public boolean hasLastAttemptAt(Holder holder) {
+        return spans.all().stream()
+                .map(Span::state)
+                .anyMatch(state -> holder.equals(state.holder()) && isAtLimit(state.deliveries()));
+    }
+
     /** How many new records may be acquired. Those that a seek has left dead above {@code next} wait for their copy. */
     private long room() {
         long room = Math.max(0, settings.maxUnfinished() - spans.records());

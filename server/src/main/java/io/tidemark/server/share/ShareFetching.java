@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +122,7 @@ final class ShareFetching implements QueueLock.Settling {
     /** Starts a read of the partition, if it has records that this fetch can take now. */
     boolean tryRead(LedPartition partition) {
         SharePartition.Read next = isReading || !wantsMore() ? null : partition.nextRead();
-        if (next == null || next.offset() < floors.getOrDefault(partition.id(), 0L)) {
+        if (next == null || next.offset() < floors.getOrDefault(partition.id(), 0L) || isSecondLastAttempt(partition)) {
             return false;
         }
         long wantedBytes = partition.readSize().bytesFor(Math.min(next.records(), asked.maxRecords() - records));
@@ -132,6 +133,17 @@ final class ShareFetching implements QueueLock.Settling {
         queue.read(
                 partition, exchange.caller(), next.offset(), maxBytes, read -> onRead(partition, next.offset(), read));
         return true;
+    }
+
+    /** Kafka's consumer may fetch again before its application has seen a record. A crash would then end both last attempts. */
+    private boolean isSecondLastAttempt(LedPartition partition) {
+        SharePartition state = partition.progress().records();
+        if (state == null || !state.isLastAttemptNext() || exchange.holder().isNative()) {
+            return false;
+        }
+        return queue.partitions().stream()
+                .flatMap(each -> Stream.ofNullable(each.progress().records()))
+                .anyMatch(each -> each.hasLastAttemptAt(exchange.holder()));
     }
 
     private void onRead(LedPartition partition, long offset, ReadBatches read) {

@@ -223,6 +223,18 @@ final class ShareLeaderTest {
 
     // KAFKA-17541 and KAFKA-19972: a record that crashed its consumers took its neighbours with it.
     @Test
+    void shouldGiveKafkasConsumerOneLastAttemptAtATime() {
+        limit(2, 100);
+        rig.first.append(1, 3);
+        ann.fetch(3);
+
+        assertThat(ann.fetch(3, release(0, 2)).text()).isEqualTo("p0 0-0x2");
+        assertThat(ann.fetch(3).text()).isEqualTo("waits");
+        assertThat(bob.fetch(3).text()).isEqualTo("p0 1-1x2");
+        assertThat(ann.fetch(3, accept(0, 0)).text()).isEqualTo("p0 2-2x2");
+    }
+
+    @Test
     void shouldDeliverALastAttemptWithoutRecordsOfOtherPartitions() {
         limit(2, 100);
         Worker both = rig.worker("both", FIRST, SECOND);
