@@ -4,6 +4,7 @@ import io.tidemark.chaos.model.DefaultClient;
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.OtherClientsPlan;
+import io.tidemark.chaos.model.QueuePlan;
 import io.tidemark.chaos.model.TierPlan;
 import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
@@ -34,6 +35,7 @@ record Excuses(List<FaultSpan> faults) {
                             WorkloadPlan.EVENTS,
                             WorkloadPlan.KEYED,
                             DefaultClient.TOPIC,
+                            Pattern.quote(QueuePlan.DEAD_LETTERS),
                             TxnPlan.EVENTS,
                             TxnPlan.KEYED,
                             TierPlan.TRIMMED.topic(),

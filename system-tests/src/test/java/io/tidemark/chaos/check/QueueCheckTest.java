@@ -2,9 +2,11 @@ package io.tidemark.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupPlan.MemberKind;
+import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.QueueEvent;
 import io.tidemark.chaos.model.QueueEvent.Job;
 import io.tidemark.chaos.model.QueueEvent.QueueEventType;
@@ -128,6 +130,17 @@ final class QueueCheckTest {
         assertThat(illegal()).isEmpty();
         assertThat(check().shortfalls())
                 .contains("queue, records judged: 0, needed: 1", "queue, confirmed to Kafka's client: 0, needed: 1");
+    }
+
+    @Test
+    void shouldKnowWhichPartitionOfTheDeadLettersAFaultHasDamaged() {
+        Host host = new Host(Host.Role.BROKER, 2);
+        FaultSpan flip = new FaultSpan(
+                "bit-flip", List.of(host), "data/broker-2/dlq.chaos-0/0.log", 1, 2, FaultSpan.Harm.DAMAGED_FILES);
+        Excuses excuses = new Excuses(List.of(flip));
+
+        assertThat(excuses.damageBefore(host, "dlq.chaos-0 is damaged", 3)).containsExactly(flip);
+        assertThat(excuses.damageBefore(host, "dlq.chaos-1 is damaged", 3)).isEmpty();
     }
 
     private void tell(MemberKind client, String story) {
