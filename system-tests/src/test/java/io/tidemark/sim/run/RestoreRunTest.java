@@ -113,6 +113,7 @@ final class RestoreRunTest {
                             case STALE_LEADER_WRITES, STALE_LEADER_IDLES, STALE_COORDINATOR ->
                                 List.of(Excuse.UNDETECTED_RESTORE);
                             case AHEAD_OF_CLOCK -> List.of(Excuse.STOPPED_MIRROR);
+                            case MIRROR_SKIPS -> List.of(Excuse.TRIMMED_AT_SOURCE, Excuse.STOPPED_MIRROR);
                             default -> List.<Excuse>of();
                         });
     }
