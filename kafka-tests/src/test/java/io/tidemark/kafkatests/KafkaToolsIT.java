@@ -136,10 +136,7 @@ final class KafkaToolsIT {
             assertThat(JavaQueue.accept(member, 1)).containsExactly("2#2");
             member.close();
 
-            String reset = "--reset-offsets --group jobs ";
-            assertThat(run(tool, reset + "--all-topics --to-latest --dry-run")).containsPattern("jobs +0 +4\\s");
-            assertThat(run(tool, reset + "--topic jobs --to-earliest --execute"))
-                    .containsPattern("jobs +0 +0\\s");
+            resetQueueInEachWayAndToItsStart(tool);
             var next = queue.join(Map.of());
             assertThat(JavaQueue.accept(next, 4)).containsExactly("0#1", "1#1", "2#1", "3#1");
             next.close();
@@ -148,6 +145,20 @@ final class KafkaToolsIT {
         assertThat(run(tool, "--describe --group jobs")).contains("no offset information");
         assertThat(run(tool, "--delete --group jobs")).contains("successful");
         assertThat(run(tool, "--list")).doesNotContain("jobs");
+    }
+
+    private void resetQueueInEachWayAndToItsStart(String tool) throws IOException {
+        String reset = "--reset-offsets --group jobs ";
+        assertThat(run(tool, reset + "--all-topics --to-latest --dry-run")).containsPattern("jobs +0 +4\\s");
+        assertThat(run(tool, reset + "--topic jobs --to-datetime 2001-01-01T00:00:00.000 --dry-run"))
+                .containsPattern("jobs +0 +0\\s");
+        String exported = run(tool, reset + "--topic jobs:0 --to-offset 3 --dry-run --export");
+        Path plan = Files.writeString(directory.resolve("queue-reset.csv"), exported.strip());
+        assertThat(run(tool, reset + "--from-file " + plan + " --execute"))
+                .containsPattern("jobs +0 +3\\s");
+        assertThat(run(tool, reset + "--topic jobs --to-current --dry-run")).containsPattern("jobs +0 +3\\s");
+        assertThat(run(tool, "--describe --group jobs --offsets --verbose")).containsPattern("jobs +0 +\\S+ +3 +1\\s");
+        assertThat(run(tool, reset + "--topic jobs --to-earliest --execute")).containsPattern("jobs +0 +0\\s");
     }
 
     @Test
