@@ -42,6 +42,7 @@ public final class ReplicaTier {
     private volatile long recordedStart;
 
     private volatile boolean hasHadParts;
+    private volatile int lossEpoch = TierState.NONE.lossEpoch();
 
     /**
      * @param generation 0 if the partition is not tiered, or a leader has found its tier purged
@@ -123,6 +124,11 @@ public final class ReplicaTier {
     public LeaderEpochs epochs() {
         TierRange range = known.range();
         return range == null ? log.epochs() : new TieredEpochs(range.epochs(), log);
+    }
+
+    /** Whether an election may have lost records of that epoch, and {@link #epochs} may not show it yet. That hurries the opening. */
+    public boolean mayHideLossOf(int epoch) {
+        return epoch < lossEpoch && isUnopened();
     }
 
     /** Whether only the tier can have the offset. */
@@ -344,6 +350,7 @@ public final class ReplicaTier {
     /** Takes over what ZooKeeper has about this generation. */
     void onRecorded(TierState state) {
         hasHadParts |= state.hasHadParts();
+        lossEpoch = state.lossEpoch();
         recordedStart = Math.max(recordedStart, state.startOffset());
         onDeletedBelow(recordedStart);
     }

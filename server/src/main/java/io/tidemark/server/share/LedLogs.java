@@ -35,8 +35,8 @@ interface LedLogs {
         /** Runs the listener, with no lock held, whenever a read may give another result. */
         Cancellable watch(Runnable listener);
 
-        /** The state without what this log has lost of the log that it was saved from. */
-        ShareState reconcile(ShareState state);
+        /** The state without what this log has lost of the log that it was saved from; empty if that is not known yet. */
+        Optional<ShareState> reconcile(ShareState state);
 
         /**
          * @param start a value of {@code share.auto.offset.reset}

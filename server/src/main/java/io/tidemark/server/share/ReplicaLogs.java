@@ -119,15 +119,22 @@ final class ReplicaLogs implements LedLogs {
         }
 
         @Override
-        public ShareState reconcile(ShareState state) {
-            return ShareEpochs.reconcile(
-                    state,
-                    epoch -> replica.tier()
-                            .epochs()
-                            .endOf(epoch)
-                            .map(end -> new ShareEpochs.End(end.epoch(), end.endOffset())),
-                    replica.log().end().offset(),
-                    rules);
+        public Optional<ShareState> reconcile(ShareState state) {
+            int last = state.epochs().size() - 1;
+            if (last >= 0
+                    && replica.tier().mayHideLossOf(state.epochs().get(last).epoch())) {
+                return Optional.empty();
+            }
+            return Optional.of(ShareEpochs.reconcile(
+                    state, this::endOf, replica.log().end().offset(), rules));
+        }
+
+        /** A tier's epochs can begin below the log start. A queue that went back there would count the removed records twice. */
+        private Optional<ShareEpochs.End> endOf(int epoch) {
+            return replica.tier()
+                    .epochs()
+                    .endOf(epoch)
+                    .map(end -> new ShareEpochs.End(end.epoch(), Math.max(end.endOffset(), startOffset())));
         }
 
         @Override

@@ -222,14 +222,18 @@ final class SavedProgress {
     }
 
     private void begin(ShareState state) {
-        failures = 0;
-        dueMs = QueueLock.NEVER;
         if (log.lasts()) {
-            records = new SharePartition(
-                    log.reconcile(state), settings(), deadLetters, queue.host().rules(), queue.nowMs());
+            log.reconcile(state).ifPresentOrElse(this::continueFrom, this::retryLater);
         } else {
             isFenced = true;
         }
+    }
+
+    private void continueFrom(ShareState state) {
+        failures = 0;
+        dueMs = QueueLock.NEVER;
+        records = new SharePartition(
+                state, settings(), deadLetters, queue.host().rules(), queue.nowMs());
     }
 
     /** This broker may lack the group's settings, or have a change before the coordinator. */

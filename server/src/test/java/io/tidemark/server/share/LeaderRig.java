@@ -262,8 +262,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         }
 
         @Override
-        public ShareState reconcile(ShareState state) {
-            return state;
+        public Optional<ShareState> reconcile(ShareState state) {
+            return Optional.of(state);
         }
 
         @Override

@@ -19,6 +19,7 @@ import io.tidemark.server.api.SharePort;
 import io.tidemark.server.share.ShareFeature;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.SimStore;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.txn.ScriptedProducer;
@@ -59,6 +60,48 @@ final class TieredQueueTest {
         assertThat(worker.take(14))
                 .containsExactlyElementsOf(LongStream.range(6, 20).boxed().toList());
         assertThat(worker.leader().requests().budgets().responseBytes().used()).isZero();
+    }
+
+    // Fails if: a claim goes back to where the tier's first epoch began, although the log starts later
+    @Test
+    void shouldStayAtTheLogStartAtANewLeader() {
+        TierRig rig = new TierRig();
+        rig.write(1);
+        Worker worker = new Worker(rig, TierRig.PARTITION, "share.auto.offset.reset", "earliest");
+        worker.take(1);
+        rig.cluster.transferLeader(2);
+        rig.awaitLeader(2);
+        worker.acknowledge(new Acknowledgement(0, 0, Acknowledgement.Type.ACCEPT));
+        rig.write(19);
+        rig.awaitTiered(20);
+        rig.operator.trimTo(10);
+        rig.cluster.run(Duration.ofSeconds(11));
+        assertThat(worker.stored().next()).isEqualTo(10);
+
+        rig.cluster.transferLeader(3);
+        rig.awaitLeader(3);
+        rig.awaitTiered(20);
+        worker.acknowledge(new Acknowledgement(0, 0, Acknowledgement.Type.ACCEPT));
+
+        assertThat(worker.stored().next()).isEqualTo(10);
+    }
+
+    // R8. Fails if: a claim waits for the tier although no election has lost records
+    @Test
+    void shouldGoOnAtANewLeaderWithoutTheStore() {
+        TierRig rig = new TierRig();
+        rig.write(20);
+        Worker worker = new Worker(rig, TierRig.PARTITION, "share.auto.offset.reset", "earliest");
+        worker.take(20);
+        rig.awaitEvicted(10);
+
+        rig.fail(SimStore.Outage.HUNG);
+        rig.cluster.crash(1);
+        rig.awaitLeader(2);
+        worker.acknowledge(new Acknowledgement(0, 19, Acknowledgement.Type.ACCEPT));
+        rig.write(1);
+
+        assertThat(worker.take(1)).containsExactly(20L);
     }
 
     @Test
