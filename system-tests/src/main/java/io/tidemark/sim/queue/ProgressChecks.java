@@ -7,7 +7,6 @@ import io.tidemark.groups.share.ShareState.Run;
 import io.tidemark.groups.share.ShareState.Status;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.BatchMark;
-import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RunChecks;
 import java.util.List;
 import java.util.Objects;
@@ -213,8 +212,7 @@ final class ProgressChecks {
 
     /** For the end of a run. Saves name only offsets, so they do not show a new record that is skipped at the offset of a lost one. */
     void checkAllDelivered() {
-        for (BatchMark batch : LogContents.read(
-                queue.cluster.currentLeader(log.partition).orElseThrow().log(), 0)) {
+        for (BatchMark batch : log.remaining()) {
             batch.records().stream()
                     .filter(record -> record.offset() >= owedFrom)
                     .filter(record -> deliveries.at(record.offset()).deliveries.stream()

@@ -1,8 +1,10 @@
 package io.tidemark.sim.queue;
 
+import io.tidemark.core.log.Log;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.RunChecks;
@@ -44,6 +46,16 @@ final class SourceLog {
     /** More than one only after a loss. */
     List<BatchMark> at(long offset) {
         return batches.stream().filter(batch -> batch.recordAt(offset) != null).toList();
+    }
+
+    /** What the leader has on its disk, and before that the batches that it has evicted or deleted and that no loss may have taken. */
+    List<BatchMark> remaining() {
+        Log local = queue.cluster.currentLeader(partition).orElseThrow().log();
+        List<RecordMark> notOwed = cluster.notOwed(partition);
+        Stream<BatchMark> earlier = batches.stream()
+                .filter(batch -> batch.lastOffset() < local.startOffset())
+                .filter(batch -> batch.records().stream().noneMatch(notOwed::contains));
+        return Stream.concat(earlier, LogContents.read(local, 0).stream()).toList();
     }
 
     /** Whether the log has lost a committed record at or below the offset; if so, the run uses the excuse. */
