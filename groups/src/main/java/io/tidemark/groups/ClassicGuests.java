@@ -34,7 +34,8 @@ final class ClassicGuests implements ClassicHost {
     /** Long enough for the next step of a deployment. */
     static final int ROLL_MS = 60_000;
 
-    private static final int ROLL_SPEEDUP = 5;
+    /** Below the classic members' 3 s, but not by much: librdkafka also takes it as the timeout of a heartbeat. */
+    private static final int ROLL_INTERVAL_MS = 2_000;
 
     private final ConsumerGroup group;
     private final StoredGroup stored;
@@ -179,7 +180,7 @@ final class ClassicGuests implements ClassicHost {
 
     /** For the other members. A freed partition is unread until its next owner's heartbeat, and each step of a roll frees some. */
     int heartbeatIntervalMs(int configuredMs) {
-        return shard.now.monotonicMs() < rollsUntilMs ? Math.max(1, configuredMs / ROLL_SPEEDUP) : configuredMs;
+        return shard.now.monotonicMs() < rollsUntilMs ? Math.min(configuredMs, ROLL_INTERVAL_MS) : configuredMs;
     }
 
     /** Warns only once, since each heartbeat tries again. */

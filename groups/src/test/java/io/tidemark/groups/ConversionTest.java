@@ -418,20 +418,21 @@ final class ConversionTest {
 
     @Test
     void shouldAskForFasterHeartbeatsOnlyForAWhileAfterAChangeAmongGuests() {
+        use(TestShard.settings(9, group -> new ConsumerTiming(TestShard.SESSION, 5_000)));
         Assigned z = (Assigned) join(id("z"));
-        assertThat(z.heartbeatIntervalMs()).isEqualTo(1_000);
+        assertThat(z.heartbeatIntervalMs()).isEqualTo(5_000);
         old.rejoin();
 
         for (int ms = 0; ms < ClassicGuests.ROLL_MS; ms += 5_000) {
             z = beat(z);
-            assertThat(z.heartbeatIntervalMs()).isEqualTo(200);
+            assertThat(z.heartbeatIntervalMs()).isEqualTo(2_000);
             old.rejoin();
             shard.advance(5_000);
         }
 
-        assertThat(beat(z).heartbeatIntervalMs()).isEqualTo(1_000);
+        assertThat(beat(z).heartbeatIntervalMs()).isEqualTo(5_000);
         leave(old.identity());
-        assertThat(beat(z).heartbeatIntervalMs()).isEqualTo(200);
+        assertThat(beat(z).heartbeatIntervalMs()).isEqualTo(2_000);
     }
 
     @Test
