@@ -47,6 +47,7 @@ final class ConsumerGroup extends Group {
     }
 
     final ClassicGuests guests = new ClassicGuests(this);
+    private final UnconfirmedAssignments unconfirmed = new UnconfirmedAssignments();
 
     /** The version of the topics that the target is known to match; it spares a steady heartbeat the scan of all members. */
     private long checkedTopicsVersion = -1;
@@ -65,6 +66,8 @@ final class ConsumerGroup extends Group {
 
     @Override
     void resume() {
+        long endMs = shard.now.monotonicMs() + timing().sessionTimeoutMs();
+        stored.consumerMembers().keySet().forEach(id -> unconfirmed.add(id, endMs));
         guests.onChange();
         if (shard.rules.keeps(SafetyRule.LOAD_STARTS_SESSIONS)) {
             stored.consumerMembers().forEach((id, member) -> renewTimers(id, Ownership.NONE, member));
@@ -170,10 +173,17 @@ final class ConsumerGroup extends Group {
                 advance(id, oldId, updated(old, request, sharing), sharing, request.groupPatterns(), step);
         Ownership next = member.ownership();
         ConsumerTiming timing = renewTimers(id, old.ownership(), member);
+        long nowMs = shard.now.monotonicMs();
+        boolean isChanged =
+                !next.assigned().keySet().equals(old.ownership().assigned().keySet());
+        if (isChanged && request.epoch() == next.epoch()) {
+            unconfirmed.add(id, nowMs + timing.sessionTimeoutMs());
+        }
         // A full request follows an error or a timeout, so the member may have missed its assignment (KAFKA-16367).
-        boolean sendsAssignment = isFull(request)
+        boolean sendsAssignment = unconfirmed.needsRepeat(id, request, next, nowMs)
+                || isFull(request)
                 || request.epoch() != next.epoch()
-                || !next.assigned().keySet().equals(old.ownership().assigned().keySet());
+                || isChanged;
         return new Assigned(
                 id,
                 next.epoch(),
@@ -423,6 +433,7 @@ final class ConsumerGroup extends Group {
 
     private void forget(String id) {
         guests.forget(id);
+        unconfirmed.remove(id);
         cancel(Timers.Kind.SESSION, id);
         cancel(Timers.Kind.REVOCATION, id);
     }

@@ -477,6 +477,40 @@ final class ConversionTest {
         assertThat(classic().members()).containsOnlyKeys(old.id);
     }
 
+    @Test
+    void shouldRepeatARevocationWhoseResponseMayBeLost() {
+        Assigned z = (Assigned) join(id("z"));
+        old.rejoin();
+
+        assertThat(beatBriefly(z).assignment()).isEqualTo(orders(1, 3));
+        assertThat(beatBriefly(z).assignment()).isEqualTo(orders(1, 3));
+    }
+
+    @Test
+    void shouldRepeatAGrantUntilItIsConfirmedAndForASessionAfterALoad() {
+        startClassic(0, 1, 2, 3);
+        Assigned z = (Assigned) join(id("z"));
+        old.rejoin();
+
+        assertThat(beatBriefly(z).assignment()).isEqualTo(orders(1, 3));
+        assertThat(beatBriefly(z).assignment()).isEqualTo(orders(1, 3));
+        shard.send(t -> TestShard.heartbeatRequest(t, GROUP, id("z"), z.epoch(), orders(1, 3)));
+        assertThat(beatBriefly(z).assignment()).isNull();
+
+        shard.failOver();
+        shard.advance(TestShard.SESSION - 1);
+        old.heartbeat();
+        assertThat(beatBriefly(z).assignment()).isEqualTo(orders(1, 3));
+        shard.advance(1);
+        assertThat(beatBriefly(z).assignment()).isNull();
+    }
+
+    /** Without the optional fields. */
+    private Assigned beatBriefly(Assigned member) {
+        return (Assigned)
+                shard.send(t -> TestShard.heartbeatRequest(t, GROUP, id(member.memberId()), member.epoch(), null));
+    }
+
     private void use(GroupSettings settings) {
         shard = new TestShard(settings);
         old = new ClassicClient(shard);
