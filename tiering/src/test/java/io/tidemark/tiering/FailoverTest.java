@@ -5,6 +5,7 @@ import static io.tidemark.tiering.TierRig.state;
 import static io.tidemark.tiering.TierRig.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
@@ -102,6 +103,37 @@ final class FailoverTest {
         rig.settle();
         assertThat(two.consume(0)).isEqualTo(values(0, 35));
         assertThat(two.partition.consumerReads().endOfEpoch(0, -1)).isEqualTo(new OffsetLookup.Found(30, 1, -1, 0));
+    }
+
+    // Fails if: the local log's start is given as the end of an evicted epoch
+    @Test
+    void shouldTellAConsumerOfAnEvictedTruncationOnlyFromTheTier() {
+        replicate(5);
+        two.become(state(2, 1, 1, 2));
+        rig.settle();
+        two.produce(40);
+        rig.settle();
+        two.evict();
+        two.failing = call -> true;
+        two.become(state(2, 2, 1, 2));
+        two.produce(1);
+        long position = two.log().startOffset();
+
+        assertThat(position).isGreaterThan(5);
+        assertThat(two.partition.consumerReads().endOfEpoch(0, -1))
+                .isEqualTo(new OffsetLookup.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionState.NO_LEADER, 2));
+        assertThat(bytesAfterEpoch(0, position)).isZero();
+        assertThat(bytesAfterEpoch(1, position)).isPositive();
+
+        two.failing = call -> false;
+        rig.settle();
+        assertThat(two.partition.consumerReads().endOfEpoch(0, -1)).isEqualTo(new OffsetLookup.Found(5, 2, -1, 0));
+        assertThat(two.read(position, 0, Isolation.READ_UNCOMMITTED))
+                .isEqualTo(new ConsumerRead.Diverging(new EpochEnd(0, 5)));
+    }
+
+    private int bytesAfterEpoch(int epoch, long offset) {
+        return ((ConsumerRead.Data) two.read(offset, epoch, Isolation.READ_UNCOMMITTED)).batches().remaining();
     }
 
     @Test

@@ -385,12 +385,16 @@ final class TierRig implements AutoCloseable {
         }
 
         ConsumerRead read(long offset, Isolation isolation) {
+            return read(offset, -1, isolation);
+        }
+
+        ConsumerRead read(long offset, int lastFetchedEpoch, Isolation isolation) {
             return partition
                     .consumerReads()
                     .read(
                             new ConsumerReads.Request(
                                     ReaderKind.NATIVE, isolation, new EmptyBatchSkipper(), ReadLease.NONE),
-                            new ConsumerFetch.Entry(NAME, -1, offset, -1, 1 << 20),
+                            new ConsumerFetch.Entry(NAME, -1, offset, lastFetchedEpoch, 1 << 20),
                             1 << 20,
                             ReadRequest.Minimum.ONE_BATCH);
         }

@@ -24,6 +24,9 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, LeaderMode m
     }
 
     OffsetLookup endOfEpoch(int epoch) {
+        if (tier.hidesEndOf(epoch)) {
+            return notAvailable();
+        }
         int current = view.leaderEpoch();
         return tier.epochs()
                 .endOf(epoch)

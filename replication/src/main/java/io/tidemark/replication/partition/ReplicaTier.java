@@ -131,6 +131,15 @@ public final class ReplicaTier {
         return epoch < lossEpoch && isUnopened();
     }
 
+    /** Whether a leader needs the tier to tell a consumer where records of that epoch were lost: the epoch has ended in what is evicted. */
+    boolean hidesEndOf(int epoch) {
+        if (epoch < 0 || epoch >= lossEpoch) {
+            return false;
+        }
+        long localStart = log.startOffset();
+        return epoch < log.epochs().epochAt(localStart) && holds(localStart - 1) && isUnopened();
+    }
+
     /** Whether only the tier can have the offset. */
     public boolean holds(long offset) {
         long localStart = log.startOffset();
