@@ -120,8 +120,9 @@ final class GroupRouter {
 
     private Group groupForJoin(Join request) {
         checkNamed(request.group());
-        Group group =
-                request.member().memberId().isEmpty() ? groups.findOrCreate(request.group()) : groups.findOrEmpty(request.group());
+        Group group = request.member().memberId().isEmpty()
+                ? groups.findOrCreate(request.group())
+                : groups.findOrEmpty(request.group());
         return group instanceof ClassicGroup || !group.isEmpty() ? group : new ClassicGroup(group.stored, shard);
     }
 

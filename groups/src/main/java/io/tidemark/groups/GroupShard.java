@@ -268,14 +268,15 @@ public final class GroupShard {
 
     public SortedMap<String, GroupCoordinator.Summary> summaries() {
         SortedMap<String, GroupCoordinator.Summary> all = new TreeMap<>();
-        groups.all().forEach((id, group) -> all.put(
-                id,
-                new GroupCoordinator.Summary(
-                        group.state(),
-                        group.memberCount(),
-                        offsets.current(group, null),
-                        PendingOffsets.oldestOf(group.stored),
-                        group instanceof ShareGroup queue ? queue.states.current(ShareTotals::of) : null)));
+        groups.all()
+                .forEach((id, group) -> all.put(
+                        id,
+                        new GroupCoordinator.Summary(
+                                group.state(),
+                                group.memberCount(),
+                                offsets.current(group, null),
+                                PendingOffsets.oldestOf(group.stored),
+                                group instanceof ShareGroup queue ? queue.states.current(ShareTotals::of) : null)));
         return all;
     }
 
@@ -294,8 +295,10 @@ public final class GroupShard {
                         key.group(),
                         key.topicPartition(),
                         key.producerId(),
-                        Objects.requireNonNull(
-                                        groups.existing(key.group()).stored.pending().get(key))
+                        Objects.requireNonNull(groups.existing(key.group())
+                                        .stored
+                                        .pending()
+                                        .get(key))
                                 .number()))
                 .toList();
     }
@@ -320,7 +323,8 @@ public final class GroupShard {
         groups.checkReadable(copy.group());
         Group group = groups.findOrCreate(copy.group());
         GroupCopy.Result result = copies.copy(group, copy);
-        groups.register(group.stored.isQueue() && !(group instanceof ShareGroup) ? Group.of(group.stored, shard) : group);
+        groups.register(
+                group.stored.isQueue() && !(group instanceof ShareGroup) ? Group.of(group.stored, shard) : group);
         if (copy.intent() != GroupCopy.Intent.FOLLOW && result instanceof GroupCopy.Stored) {
             heldJoins.release(copy.group());
         }

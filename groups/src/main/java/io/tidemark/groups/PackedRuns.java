@@ -120,7 +120,10 @@ public record PackedRuns(List<Label> labels, Bytes packed) {
 
         /** Seeks the run, and returns whether it is there, whatever its delay. */
         boolean find(Run run) {
-            return seek(run.first()) && first == run.first() && last == run.last() && labels.get((int) label).fits(run);
+            return seek(run.first())
+                    && first == run.first()
+                    && last == run.last()
+                    && labels.get((int) label).fits(run);
         }
 
         int index() {

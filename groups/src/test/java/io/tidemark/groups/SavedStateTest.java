@@ -104,8 +104,8 @@ final class SavedStateTest {
     private static Run randomRun(Random random) {
         long first = (long) random.nextInt(500) << (random.nextBoolean() ? 4 : 53);
         Status status = Status.values()[random.nextInt(3)];
-        var dead =
-                new ShareState.Dead(ShareState.Cause.values()[random.nextInt(2)], new DeadLetters("dlq.a", "", "", false));
+        var dead = new ShareState.Dead(
+                ShareState.Cause.values()[random.nextInt(2)], new DeadLetters("dlq.a", "", "", false));
         return new Run(
                 first,
                 first + random.nextInt(16),

@@ -154,8 +154,7 @@ final class KafkaToolsIT {
                 .containsPattern("jobs +0 +0\\s");
         String exported = run(tool, reset + "--topic jobs:0 --to-offset 3 --dry-run --export");
         Path plan = Files.writeString(directory.resolve("queue-reset.csv"), exported.strip());
-        assertThat(run(tool, reset + "--from-file " + plan + " --execute"))
-                .containsPattern("jobs +0 +3\\s");
+        assertThat(run(tool, reset + "--from-file " + plan + " --execute")).containsPattern("jobs +0 +3\\s");
         assertThat(run(tool, reset + "--topic jobs --to-current --dry-run")).containsPattern("jobs +0 +3\\s");
         assertThat(run(tool, "--describe --group jobs --offsets --verbose")).containsPattern("jobs +0 +\\S+ +3 +1\\s");
         assertThat(run(tool, reset + "--topic jobs --to-earliest --execute")).containsPattern("jobs +0 +0\\s");

@@ -125,7 +125,9 @@ final class MixedQueueIT {
             assertThat(shares(records))
                     .containsOnlyKeys(CLIENTS)
                     .allSatisfy((client, count) -> assertThat(count).as(client).isGreaterThanOrEqualTo(MIN_DELIVERIES));
-            assertThat(records.values().stream().flatMap(MixedQueueIT::successors).distinct())
+            assertThat(records.values().stream()
+                            .flatMap(MixedQueueIT::successors)
+                            .distinct())
                     .as("the clients that got a record which another had released")
                     .containsAll(CLIENTS);
         });
@@ -151,7 +153,12 @@ final class MixedQueueIT {
     }
 
     private static int members(Admin admin) throws Exception {
-        return admin.describeShareGroups(List.of(QUEUE)).all().get().get(QUEUE).members().size();
+        return admin.describeShareGroups(List.of(QUEUE))
+                .all()
+                .get()
+                .get(QUEUE)
+                .members()
+                .size();
     }
 
     private void startWorkers(TidemarkCluster cluster) throws IOException {
@@ -184,7 +191,8 @@ final class MixedQueueIT {
     }
 
     private void work(String bootstrap) {
-        try (var queue = Tidemark.builder().bootstrap(bootstrap).group(QUEUE).queue(Serdes.string(), Serdes.string(), QUEUE)) {
+        try (var queue =
+                Tidemark.builder().bootstrap(bootstrap).group(QUEUE).queue(Serdes.string(), Serdes.string(), QUEUE)) {
             while (!isEnding) {
                 for (var job : queue.poll(Duration.ofSeconds(1))) {
                     int number = Integer.parseInt(job.value());
@@ -205,15 +213,18 @@ final class MixedQueueIT {
     private Map<Integer, List<Delivery>> deliveriesByNumber() throws IOException {
         List<Delivery> all = new ArrayList<>(ours);
         for (String client : List.of("java", "librdkafka")) {
-            lines(client, LINE).forEach(line -> all.add(new Delivery(client, line.group(1), line.group(2), line.group(3))));
+            lines(client, LINE)
+                    .forEach(line -> all.add(new Delivery(client, line.group(1), line.group(2), line.group(3))));
         }
-        lines("python", PYTHON_LINE).forEach(line -> all.add(new Delivery("python", "ACCEPT", line.group(2), line.group(1))));
+        lines("python", PYTHON_LINE)
+                .forEach(line -> all.add(new Delivery("python", "ACCEPT", line.group(2), line.group(1))));
         return all.stream()
                 .sorted(Comparator.comparingInt(Delivery::count))
                 .collect(Collectors.groupingBy(Delivery::number, TreeMap::new, Collectors.toList()));
     }
 
     private Stream<MatchResult> lines(String client, Pattern line) throws IOException {
-        return line.matcher(Files.readString(directory.resolve(client + ".out"))).results();
+        return line.matcher(Files.readString(directory.resolve(client + ".out")))
+                .results();
     }
 }

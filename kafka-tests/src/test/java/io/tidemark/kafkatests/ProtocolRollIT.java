@@ -55,8 +55,8 @@ final class ProtocolRollIT {
             ours = roll("Tidemark", cluster, 1, admin -> {});
         }
         assertThat(ours)
-                .allSatisfy((style, outcome) ->
-                        assertThat(outcome).isEqualTo(new Outcome(0, 0, outcome.pausesMs(), "")));
+                .allSatisfy(
+                        (style, outcome) -> assertThat(outcome).isEqualTo(new Outcome(0, 0, outcome.pausesMs(), "")));
 
         try (Cluster cluster = new KafkaCluster(directory.resolve("kafka"), 1, SETTINGS)) {
             Map<Style, Outcome> theirs = roll("Kafka", cluster, 1, admin -> {});

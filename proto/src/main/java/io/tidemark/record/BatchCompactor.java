@@ -30,7 +30,8 @@ public final class BatchCompactor {
         // A producer may choose a base so far below 0 that the distance to an append time does not fit 64 bits.
         long baseTimestampMs =
                 deleteHorizonMs.orElse(Math.max(source.baseTimestampMs(), RecordBatchBuilder.NO_TIMESTAMP));
-        long likelyBytes = (long) source.sizeBytes() * retained.size() / Math.max(retained.size(), source.recordCount());
+        long likelyBytes =
+                (long) source.sizeBytes() * retained.size() / Math.max(retained.size(), source.recordCount());
         GrowingBuffer plain = new GrowingBuffer(2 * RecordBatch.HEADER_BYTES + (int) likelyBytes);
         plain.buffer().position(RecordBatch.HEADER_BYTES);
         long maxTimestampMs = Long.MIN_VALUE;

@@ -160,7 +160,6 @@ final class QueueFailoverIT {
         private final CompletableFuture<Void> done;
         private volatile boolean isClosed;
 
-
         Worker(String topic) {
             done = inThread(() -> work(topic));
         }

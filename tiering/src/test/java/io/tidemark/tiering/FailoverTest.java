@@ -133,7 +133,9 @@ final class FailoverTest {
     }
 
     private int bytesAfterEpoch(int epoch, long offset) {
-        return ((ConsumerRead.Data) two.read(offset, epoch, Isolation.READ_UNCOMMITTED)).batches().remaining();
+        return ((ConsumerRead.Data) two.read(offset, epoch, Isolation.READ_UNCOMMITTED))
+                .batches()
+                .remaining();
     }
 
     @Test

@@ -191,7 +191,8 @@ public final class GroupCompare implements Callable<Integer> {
             new CoordinatorKills(testbed, report, system).measure(kills);
         }
         if (each != Part.LOAD && rounds > 0) {
-            new CommitRate(testbed, report, system, rounds, Duration.ofSeconds(2)).measure(Duration.ofSeconds(quick ? 1 : 25));
+            new CommitRate(testbed, report, system, rounds, Duration.ofSeconds(2))
+                    .measure(Duration.ofSeconds(quick ? 1 : 25));
         }
         if (each == Part.LOAD && rounds > 0) {
             new LoadTime(testbed, report).measure(fewGroups(), quick ? 0 : Testbed.BROKERS, rounds);

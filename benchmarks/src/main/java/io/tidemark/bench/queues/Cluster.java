@@ -78,7 +78,8 @@ final class Cluster {
     String queue(String name, Map<String, String> settings) throws Exception {
         List<AlterConfigOp> changes = Stream.concat(
                         Stream.of(Map.entry("share.auto.offset.reset", "earliest")), settings.entrySet().stream())
-                .map(each -> new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
                 .toList();
         // The client that this module is compiled with has no constant for it.
         ConfigResource.Type type = ConfigResource.Type.forId((byte) 32);
@@ -109,16 +110,25 @@ final class Cluster {
 
     /** Returns when each broker is in sync everywhere, and leads what it did at first. */
     void balance() throws Exception {
-        testbed.await("all replicas to be in sync", 200, () -> partitions()
-                .allMatch(each -> each.isr().size() == each.replicas().size()));
+        testbed.await(
+                "all replicas to be in sync",
+                200,
+                () -> partitions()
+                        .allMatch(each -> each.isr().size() == each.replicas().size()));
         testbed.await("the preferred leaders", 200, () -> {
-            testbed.admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            testbed.admin
+                    .electLeaders(ElectionType.PREFERRED, null)
+                    .partitions()
+                    .get();
             return partitions().allMatch(each -> each.replicas().get(0).equals(each.leader()));
         });
     }
 
     private Stream<TopicPartitionInfo> partitions() throws Exception {
-        Set<String> topics = testbed.admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+        Set<String> topics = testbed.admin
+                .listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
         return testbed.admin.describeTopics(topics).allTopicNames().get().values().stream()
                 .flatMap(topic -> topic.partitions().stream());
     }

@@ -24,12 +24,18 @@ final class Committer implements Scope.Resource {
     Committer(Cluster cluster, int shard) {
         // The default backoffs would hide a load that takes less than they do.
         Map<String, Object> config = Map.of(
-                "bootstrap.servers", cluster.site.brokers.kafkaBootstrap(),
-                "group.id", cluster.newGroupIn(shard),
-                "enable.auto.commit", false,
-                "max.poll.interval.ms", 3_600_000,
-                "retry.backoff.ms", 20,
-                "retry.backoff.max.ms", 20);
+                "bootstrap.servers",
+                cluster.site.brokers.kafkaBootstrap(),
+                "group.id",
+                cluster.newGroupIn(shard),
+                "enable.auto.commit",
+                false,
+                "max.poll.interval.ms",
+                3_600_000,
+                "retry.backoff.ms",
+                20,
+                "retry.backoff.max.ms",
+                20);
         var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.subscribe(List.of(Testbed.TOPIC));
         thread = new Repeater("committer", () -> commit(cluster, consumer), consumer::close);

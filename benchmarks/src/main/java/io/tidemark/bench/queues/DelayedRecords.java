@@ -38,7 +38,8 @@ final class DelayedRecords {
             LongPredicate isDelayed = offset -> offset % 2 == 0 && offset / 2 < delayedInEach;
             Members members = scope.add(new Members(jobs, MEMBERS, () -> JavaWorker.releasing(isDelayed, jobs, queue)));
             Committer beside = scope.add(new Committer(cluster, shards.get(0)));
-            try (Committer elsewhere = new Committer(cluster, cluster.shardsOf(2).get(0))) {
+            try (Committer elsewhere =
+                    new Committer(cluster, cluster.shardsOf(2).get(0))) {
                 members.resume();
                 jobs.write(2 * delayedInEach * partitions);
                 awaitOnlyDelayed(admin, queue, members);
@@ -69,7 +70,8 @@ final class DelayedRecords {
                                 .count());
     }
 
-    private void commits(Jobs jobs, Members members, Committer beside, Committer elsewhere, Scores round) throws Exception {
+    private void commits(Jobs jobs, Members members, Committer beside, Committer elsewhere, Scores round)
+            throws Exception {
         beside.beginWindow();
         cluster.sleep(plan.seconds(2));
         double idleMs = beside.p99Ms();
@@ -88,10 +90,12 @@ final class DelayedRecords {
     private void moveTo(int broker, List<Integer> shards, Admin admin) throws Exception {
         for (int shard : shards) {
             if (!cluster.shardsOf(broker).contains(shard)) {
-                admin.transferLeader(new TopicPartition(TopicNames.OFFSETS, shard), broker).get();
+                admin.transferLeader(new TopicPartition(TopicNames.OFFSETS, shard), broker)
+                        .get();
             }
         }
-        cluster.testbed.await("the shards to move", 100, () -> cluster.shardsOf(broker).containsAll(shards));
+        cluster.testbed.await(
+                "the shards to move", 100, () -> cluster.shardsOf(broker).containsAll(shards));
     }
 
     private void failover(int broker, Jobs jobs, Members members, Committer beside, Committer apart) throws Exception {
@@ -101,7 +105,8 @@ final class DelayedRecords {
             awaitCommits(members, beside, apart);
             long killNs = cluster.kill(broker);
             awaitCommits(members, beside, apart);
-            scores.addPair(QueueRow.SHARD_FAILOVER, apart.recovery.millisSince(killNs), beside.recovery.millisSince(killNs));
+            scores.addPair(
+                    QueueRow.SHARD_FAILOVER, apart.recovery.millisSince(killNs), beside.recovery.millisSince(killNs));
             feeder.check();
         }
         cluster.restart(broker);

@@ -34,7 +34,9 @@ record HeldRecord(Plan plan, Scores scores) {
             members.ledger.add(values, cluster.nowNs());
             return !values.isEmpty();
         });
-        List<Double> held = Stream.generate(() -> members.rate(plan.seconds(5))).limit(WINDOWS).toList();
+        List<Double> held = Stream.generate(() -> members.rate(plan.seconds(5)))
+                .limit(WINDOWS)
+                .toList();
         if (!holder.commit() || members.ledger.repeats() > 0) {
             throw new IllegalStateException(cluster.site.system + " has not kept the record's lock");
         }

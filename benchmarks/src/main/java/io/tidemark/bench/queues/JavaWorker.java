@@ -32,7 +32,8 @@ final class JavaWorker implements Worker {
     }
 
     static Worker limitedTo(int records, Jobs jobs, String queue) {
-        return new JavaWorker(jobs, queue, Map.of("share.acquire.mode", "record_limit", "max.poll.records", records), null);
+        return new JavaWorker(
+                jobs, queue, Map.of("share.acquire.mode", "record_limit", "max.poll.records", records), null);
     }
 
     /** Releases the records at these offsets, and accepts the others. */
@@ -46,7 +47,8 @@ final class JavaWorker implements Worker {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
             values.add(record.value());
             if (releases != null) {
-                consumer.acknowledge(record, releases.test(record.offset()) ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
+                consumer.acknowledge(
+                        record, releases.test(record.offset()) ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
             }
         }
         return values;

@@ -75,6 +75,12 @@ final class Jobs implements Scope.Resource {
     @Override
     public void close() {
         producer.close(Duration.ZERO);
-        cluster.testbed.admin.deleteTopics(List.of(topic)).all().toCompletionStage().toCompletableFuture().join();
+        cluster.testbed
+                .admin
+                .deleteTopics(List.of(topic))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 }

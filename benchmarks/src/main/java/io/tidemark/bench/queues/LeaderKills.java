@@ -61,9 +61,11 @@ record LeaderKills(Plan plan, Scores scores) {
         }
     }
 
-    private static Watched join(QueueRow row, boolean isNative, int coordinator, Jobs jobs, Scope scope) throws Exception {
+    private static Watched join(QueueRow row, boolean isNative, int coordinator, Jobs jobs, Scope scope)
+            throws Exception {
         Cluster cluster = jobs.cluster;
-        String queue = cluster.queue(cluster.newGroupIn(cluster.shardsOf(coordinator).get(0)), Map.of());
+        String queue =
+                cluster.queue(cluster.newGroupIn(cluster.shardsOf(coordinator).get(0)), Map.of());
         Supplier<Worker> workers = () -> isNative
                 ? new NativeWorker(RECORDS_PER_POLL, jobs, queue)
                 : JavaWorker.limitedTo(RECORDS_PER_POLL, jobs, queue);

@@ -15,7 +15,10 @@ final class Ledger {
     private long lastNs;
 
     static byte[] value(int number, long sentNs) {
-        return ByteBuffer.allocate(Site.RECORD_BYTES).putInt(number).putLong(sentNs).array();
+        return ByteBuffer.allocate(Site.RECORD_BYTES)
+                .putInt(number)
+                .putLong(sentNs)
+                .array();
     }
 
     synchronized void add(List<byte[]> values, long nowNs) {

@@ -21,7 +21,9 @@ final class NativeWorker implements Worker {
     public List<byte[]> poll() {
         accept();
         held = consumer.poll(POLL, maxRecords);
-        return held.stream().map(record -> Objects.requireNonNull(record.value())).toList();
+        return held.stream()
+                .map(record -> Objects.requireNonNull(record.value()))
+                .toList();
     }
 
     @Override

@@ -77,7 +77,8 @@ public final class QueueCompare implements Callable<Integer> {
         boolean hasFailed = false;
         for (Case each : cases) {
             hasFailed |= !run(each, plan, scores);
-            Files.writeString(sites.directory().resolve("tables.md"), scores.table().markdown());
+            Files.writeString(
+                    sites.directory().resolve("tables.md"), scores.table().markdown());
         }
         System.out.print("\n" + scores.table().text() + (quick ? "--quick: these figures are not meaningful\n" : ""));
         System.err.println("queues: results in " + sites.directory());

@@ -71,7 +71,8 @@ final class Scores {
                 cell(ours),
                 row.against,
                 cell(base),
-                String.format(Locale.ROOT, "%.2fx (%.2f-%.2f)", ours.median() / base.median(), ratios.min(), ratios.max()),
+                String.format(
+                        Locale.ROOT, "%.2fx (%.2f-%.2f)", ours.median() / base.median(), ratios.min(), ratios.max()),
                 row.target(),
                 row.verdict(base.median(), ours.median()));
     }

@@ -120,7 +120,10 @@ public final class GroupOverrides {
         // Kafka's AlterConfigs unsets every key, also for groups that are no queues.
         boolean replacesAll = change.unset().containsAll(KEYS);
         return QueueKeys.forCoordinator(
-                checked(change), principal, host, name -> !replacesAll || of(group).containsKey(name));
+                checked(change),
+                principal,
+                host,
+                name -> !replacesAll || of(group).containsKey(name));
     }
 
     /** The change with its values as they are stored. */

@@ -232,8 +232,8 @@ final class SavedProgress {
     private void continueFrom(ShareState state) {
         failures = 0;
         dueMs = QueueLock.NEVER;
-        records = new SharePartition(
-                state, settings(), deadLetters, queue.host().rules(), queue.nowMs());
+        records =
+                new SharePartition(state, settings(), deadLetters, queue.host().rules(), queue.nowMs());
     }
 
     /** This broker may lack the group's settings, or have a change before the coordinator. */

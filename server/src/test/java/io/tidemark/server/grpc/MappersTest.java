@@ -178,8 +178,8 @@ final class MappersTest {
     @Test
     void shouldCarryLogEnds() {
         // given
-        LogHistory history =
-                new LogHistory(5, 9, new TreeMap<>(Map.of(9, 8L)), Optional.of(new InheritedCommit(14, 11, 20)), 7, true);
+        LogHistory history = new LogHistory(
+                5, 9, new TreeMap<>(Map.of(9, 8L)), Optional.of(new InheritedCommit(14, 11, 20)), 7, true);
         LogEnds ends = new LogEnds(
                 77,
                 List.of(

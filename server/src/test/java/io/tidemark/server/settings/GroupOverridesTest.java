@@ -108,7 +108,8 @@ final class GroupOverridesTest {
         for (SettingsChange removal :
                 List.of(unsetAll, new SettingsChange(new TreeMap<>(), new TreeSet<>(List.of(topic))))) {
             stock.adopt(Map.of("g", named));
-            stock.adopt(Map.of("g", stock.toStore("g", removal, "ann", "10.0.0.1").appliedTo(named)));
+            stock.adopt(
+                    Map.of("g", stock.toStore("g", removal, "ann", "10.0.0.1").appliedTo(named)));
 
             assertThat(stock.queue("g").choices())
                     .isEqualTo(new QueueSettings.Choices(null, "", null, null, null, null, null));
@@ -122,12 +123,14 @@ final class GroupOverridesTest {
         Map<String, String> chosen =
                 Map.of("share.isolation.level", "read_committed", "share.delivery.count.limit", "9");
         stock.adopt(Map.of("g", chosen));
-        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, null, true, 9));
+        assertThat(stock.queue("g").choices())
+                .isEqualTo(new QueueSettings.Choices(null, null, null, null, null, true, 9));
 
         SettingsChange removal = new SettingsChange(new TreeMap<>(), new TreeSet<>(chosen.keySet()));
         stock.adopt(Map.of("g", stock.toStore("g", removal, "ann", "10.0.0.1").appliedTo(chosen)));
 
-        assertThat(stock.queue("g").choices()).isEqualTo(new QueueSettings.Choices(null, null, null, null, null, false, 0));
+        assertThat(stock.queue("g").choices())
+                .isEqualTo(new QueueSettings.Choices(null, null, null, null, null, false, 0));
         assertThat(stock.share("g")).isEqualTo(stock.share("h"));
         assertThat(stock.describe("g")).isEqualTo(stock.describe("h"));
     }

@@ -216,7 +216,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         /** Leaves only these records of the first batch. */
         void compact(Long... kept) {
             RecordBatch batch = RecordBatch.at(byLastOffset.firstEntry().getValue(), 0);
-            List<LogRecord> records = batch.select((key, offset) -> List.of(kept).contains(offset));
+            List<LogRecord> records =
+                    batch.select((key, offset) -> List.of(kept).contains(offset));
             byLastOffset.put(batch.lastOffset(), BatchCompactor.retain(batch, records, OptionalLong.empty()));
         }
 

@@ -36,8 +36,10 @@ final class SentBatchesTest {
     }
 
     private static ByteBuffer sent(ByteBuffer batch, Acquired... ranges) {
-        var read = new ReadBatches(ErrorCode.NONE, "", 0, batch, List.of(RecordBatch.at(batch, 0)), ReadLease.NONE, () -> {});
-        return SentBatches.of(read, new SharePartition.Acquisition(List.of(ranges), List.of(0), false)).get(0);
+        var read = new ReadBatches(
+                ErrorCode.NONE, "", 0, batch, List.of(RecordBatch.at(batch, 0)), ReadLease.NONE, () -> {});
+        return SentBatches.of(read, new SharePartition.Acquisition(List.of(ranges), List.of(0), false))
+                .get(0);
     }
 
     @Test
@@ -79,7 +81,8 @@ final class SentBatchesTest {
     @Test
     void shouldSendNoEmptyBatch() {
         RecordBatch full = RecordBatch.at(batch(Codec.NONE), 0);
-        ByteBuffer compacted = BatchCompactor.retain(full, full.select((key, offset) -> offset > 110), OptionalLong.empty());
+        ByteBuffer compacted =
+                BatchCompactor.retain(full, full.select((key, offset) -> offset > 110), OptionalLong.empty());
 
         assertThat(sent(compacted, new Acquired(100, 101, 1))).isEqualTo(compacted);
     }

@@ -52,9 +52,12 @@ final class JobHistory {
         for (int i = 0; i < deliveries.size(); i++) {
             judgeCount(deliveries.get(i), deliveries.subList(0, i));
         }
-        all(QueueEventType.CONFIRMED).findFirst().ifPresent(confirmation -> deliveries.stream()
-                .filter(delivery -> delivery.timeNanos() > confirmation.timeNanos())
-                .forEach(late -> report(QueueAnomaly.AFTER_CONFIRMATION, late, wasOnItsWay(late, confirmation))));
+        all(QueueEventType.CONFIRMED)
+                .findFirst()
+                .ifPresent(confirmation -> deliveries.stream()
+                        .filter(delivery -> delivery.timeNanos() > confirmation.timeNanos())
+                        .forEach(late ->
+                                report(QueueAnomaly.AFTER_CONFIRMATION, late, wasOnItsWay(late, confirmation))));
         all(QueueEventType.DEAD_LETTERS)
                 .filter(letter -> !letter.isAtLimit() && !has(QueueEventType.REJECT))
                 .forEach(letter -> report(QueueAnomaly.DEAD_WITHOUT_CAUSE, letter, false));

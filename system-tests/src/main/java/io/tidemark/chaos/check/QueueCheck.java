@@ -80,7 +80,8 @@ final class QueueCheck {
 
     private JobHistory history(int key, long offset) {
         return histories.computeIfAbsent(new Place(key, offset), any -> {
-            String partition = key < 0 ? "a foreign partition" : logs.get(key).partition().toString();
+            String partition =
+                    key < 0 ? "a foreign partition" : logs.get(key).partition().toString();
             return new JobHistory("offset " + offset + " of " + partition, this::report);
         });
     }

@@ -37,10 +37,13 @@ public record Distribution(Path home) {
     private int storageFormat() {
         File[] jars = home.resolve("lib").toFile().listFiles((lib, name) -> name.startsWith("tidemark-proto-"));
         if (jars == null || jars.length == 0) {
-            throw new IllegalArgumentException(home + " is not an unpacked distribution: it has no lib/tidemark-proto-*");
+            throw new IllegalArgumentException(
+                    home + " is not an unpacked distribution: it has no lib/tidemark-proto-*");
         }
         try (URLClassLoader own = new URLClassLoader(new URL[] {jars[0].toURI().toURL()}, null)) {
-            return own.loadClass(StorageFormat.class.getName()).getField("LATEST").getInt(null);
+            return own.loadClass(StorageFormat.class.getName())
+                    .getField("LATEST")
+                    .getInt(null);
         } catch (ReflectiveOperationException fromBeforeFormats) {
             return StorageFormat.FIRST;
         } catch (IOException e) {

@@ -76,7 +76,8 @@ public record WorkloadPlan(
                 client,
                 false,
                 false,
-                false, false);
+                false,
+                false);
     }
 
     /** The topics that are written to. */
@@ -105,7 +106,16 @@ public record WorkloadPlan(
     /** The same with or without the queue. */
     public WorkloadPlan withQueues(boolean other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, transactions, otherClients, other);
+                brokers,
+                recordsPerSecond,
+                producers,
+                consumers,
+                topicConfigs,
+                client,
+                groups,
+                transactions,
+                otherClients,
+                other);
     }
 
     /** The same with or without consumer groups. */
@@ -119,19 +129,38 @@ public record WorkloadPlan(
                 client,
                 other,
                 transactions,
-                otherClients, queues);
+                otherClients,
+                queues);
     }
 
     /** The same with or without transactional clients. */
     public WorkloadPlan withTransactions(boolean other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, other, otherClients, queues);
+                brokers,
+                recordsPerSecond,
+                producers,
+                consumers,
+                topicConfigs,
+                client,
+                groups,
+                other,
+                otherClients,
+                queues);
     }
 
     /** The same with or without the clients of other libraries. */
     public WorkloadPlan withOtherClients(boolean other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, transactions, other, queues);
+                brokers,
+                recordsPerSecond,
+                producers,
+                consumers,
+                topicConfigs,
+                client,
+                groups,
+                transactions,
+                other,
+                queues);
     }
 
     /** Whether some client is Kafka's, so that the brokers need a listener for it. */
@@ -148,18 +177,45 @@ public record WorkloadPlan(
     /** The same with other producers. */
     public WorkloadPlan withProducers(List<ProducerKind> other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, other, consumers, topicConfigs, client, groups, transactions, otherClients, queues);
+                brokers,
+                recordsPerSecond,
+                other,
+                consumers,
+                topicConfigs,
+                client,
+                groups,
+                transactions,
+                otherClients,
+                queues);
     }
 
     /** The same with other consumers. */
     public WorkloadPlan withConsumers(Consumers other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, other, topicConfigs, client, groups, transactions, otherClients, queues);
+                brokers,
+                recordsPerSecond,
+                producers,
+                other,
+                topicConfigs,
+                client,
+                groups,
+                transactions,
+                otherClients,
+                queues);
     }
 
     /** The same with other topic settings. */
     public WorkloadPlan withTopicConfigs(Map<String, String> other) {
         return new WorkloadPlan(
-                brokers, recordsPerSecond, producers, consumers, other, client, groups, transactions, otherClients, queues);
+                brokers,
+                recordsPerSecond,
+                producers,
+                consumers,
+                other,
+                client,
+                groups,
+                transactions,
+                otherClients,
+                queues);
     }
 }

@@ -95,7 +95,9 @@ public final class ChaosRun {
             RunFolder.write(folder.schedule(), schedule);
             ChaosRun run = new ChaosRun(schedule, cluster, mirror, recording, progress);
             run.setUp(tier, outsiders);
-            run.torture(new MemberLauncher(folder, new Distribution(home), testbed.journal(), cluster::bootstrap), installed);
+            run.torture(
+                    new MemberLauncher(folder, new Distribution(home), testbed.journal(), cluster::bootstrap),
+                    installed);
             if (schedule.cluster().hasStore()) {
                 run.say("waiting for uploads and sweeps, and verifying the tier");
                 tier.finish();
@@ -243,7 +245,12 @@ public final class ChaosRun {
         }
     }
 
-    private void drain(Observer observer, GroupWorkload groups, QueueWorkload queue, TxnWorkload transactions, OtherClients others) {
+    private void drain(
+            Observer observer,
+            GroupWorkload groups,
+            QueueWorkload queue,
+            TxnWorkload transactions,
+            OtherClients others) {
         if (schedule.groups()) {
             observer.awaitLevel();
             groups.drain();

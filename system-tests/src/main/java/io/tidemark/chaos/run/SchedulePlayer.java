@@ -144,8 +144,8 @@ final class SchedulePlayer {
                     .forEachOrdered(this::heal);
             for (Fault fault : round.faults()) {
                 if (fault.fromMs() == momentMs) {
-                    List<Host> hosts =
-                            fault.target().resolve(cluster.hosts(fault.nemesis().role()), view, partition, groups(), random);
+                    List<Host> hosts = fault.target()
+                            .resolve(cluster.hosts(fault.nemesis().role()), view, partition, groups(), random);
                     Strike strike =
                             new Strike(cluster, workload, recording, hosts, partition, new Random(random.nextLong()));
                     strike(fault, strike).ifPresent(struck -> {

@@ -67,7 +67,13 @@ public record Schedule(
             throw new IllegalArgumentException("faults of a link need --mirror");
         }
         if (mirrorRounds != null) {
-            if (client == ClientKind.KAFKA || groups || queues || transactions || otherClients || quotas || cluster.hasStore()) {
+            if (client == ClientKind.KAFKA
+                    || groups
+                    || queues
+                    || transactions
+                    || otherClients
+                    || quotas
+                    || cluster.hasStore()) {
                 throw new IllegalArgumentException(
                         "--mirror excludes --client kafka, --groups, --queues, --transactions, --other-clients, --quotas and --tiering");
             }

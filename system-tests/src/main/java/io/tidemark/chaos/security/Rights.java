@@ -27,8 +27,9 @@ final class Rights {
     private static final List<String> WORKLOAD = List.of(WorkloadPlan.EVENTS, WorkloadPlan.KEYED);
     private static final List<String> WRITTEN =
             List.of(WorkloadPlan.EVENTS, WorkloadPlan.KEYED, DefaultClient.TOPIC, TierPlan.TRIMMED.topic());
-    private static final List<String> GROUPS =
-            Stream.concat(GroupPlan.ALL.stream(), Stream.of(QueuePlan.GROUP)).map(GroupPlan::name).toList();
+    private static final List<String> GROUPS = Stream.concat(GroupPlan.ALL.stream(), Stream.of(QueuePlan.GROUP))
+            .map(GroupPlan::name)
+            .toList();
     private static final List<String> TXN_NAMES =
             TxnPlan.PRODUCERS.stream().map(TxnPlan.Client::name).toList();
     private static final List<String> LIBRARY_NAMES =

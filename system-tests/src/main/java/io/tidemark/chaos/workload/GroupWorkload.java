@@ -74,8 +74,7 @@ public final class GroupWorkload implements AutoCloseable {
         loops.forEach(CompletableFuture::join);
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Group group : groups) {
-            try (ConsumerClient reader = new NativeConsumerClient(
-                    bootstrap, recording.login(Account.CONSUMER), "")) {
+            try (ConsumerClient reader = new NativeConsumerClient(bootstrap, recording.login(Account.CONSUMER), "")) {
                 if (!Pause.until(() -> isAtEnd(fetch(group.journal(), EventType.FETCHED), reader), limit)) {
                     recording.expectationFailed("not within " + limit.toSeconds() + " s after the load: "
                             + group.journal().group() + " commits the end of every partition");

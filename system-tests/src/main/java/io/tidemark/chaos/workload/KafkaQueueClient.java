@@ -76,8 +76,8 @@ final class KafkaQueueClient implements QueueClient {
     /** The client that the harness is compiled with lacks this method. */
     private static int deliveryCount(ConsumerRecord<?, ?> record) {
         try {
-            Optional<?> count =
-                    (Optional<?>) ConsumerRecord.class.getMethod("deliveryCount").invoke(record);
+            Optional<?> count = (Optional<?>)
+                    ConsumerRecord.class.getMethod("deliveryCount").invoke(record);
             return ((Number) count.orElseThrow()).intValue();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this Kafka client has no delivery counts", e);

@@ -56,7 +56,9 @@ final class NativeQueueClient implements QueueClient {
             }
             return Set.of();
         }
-        return held.stream().map(record -> partitions.indexOf(record.partition())).collect(Collectors.toSet());
+        return held.stream()
+                .map(record -> partitions.indexOf(record.partition()))
+                .collect(Collectors.toSet());
     }
 
     @Override

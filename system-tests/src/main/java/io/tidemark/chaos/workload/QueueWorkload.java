@@ -46,7 +46,8 @@ public final class QueueWorkload implements AutoCloseable {
         this.recording = recording;
         this.bootstrap = launcher.bootstrap().apply(ClientKind.NATIVE);
         this.journal = recording.groupJournal(QueuePlan.NAME);
-        this.members = launcher.members(QueueMemberMain.class, journal, new Random(recording.info().seed()));
+        this.members = launcher.members(
+                QueueMemberMain.class, journal, new Random(recording.info().seed()));
     }
 
     /** Stores the queue's settings. The dead-letter topic must exist. */

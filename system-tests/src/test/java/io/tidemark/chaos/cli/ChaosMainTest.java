@@ -74,7 +74,16 @@ final class ChaosMainTest {
                 old.resolve("StorageFormat.java"),
                 "package io.tidemark.model; public class StorageFormat { public static final int LATEST = 3; }");
         ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-cp", old.toString(), "-d", classes.toString(), source.toString());
+                .run(
+                        null,
+                        null,
+                        null,
+                        "-proc:none",
+                        "-cp",
+                        old.toString(),
+                        "-d",
+                        classes.toString(),
+                        source.toString());
 
         Invocation call = Invocation.of("run", "--queues", "--home=" + old, "--beside=" + old, "--out=" + directory);
 
