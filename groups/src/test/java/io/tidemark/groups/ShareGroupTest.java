@@ -228,7 +228,7 @@ final class ShareGroupTest {
         assertThat(nextOffsets()).hasSize(150).containsOnly(ShareState.UNSET);
     }
 
-    /** nats-server issue 6093: otherwise they would count as held for ever once their leader and their member are gone. */
+    /** nats-server's issue 6093: otherwise they would count as held for ever once their leader and their member are gone. */
     @Test
     void shouldAskForALeaderWhileRecordsAreHeld() {
         join("a");
@@ -240,7 +240,7 @@ final class ShareGroupTest {
         assertThat(shard.shard.unattended()).isEmpty();
     }
 
-    /** librdkafka issue 3255. */
+    /** librdkafka's issue 3255. */
     @Test
     void shouldStartATopicThatIsCreatedUnderAMemberAtItsFirstRecord() {
         shard.changeTopics(new Topics(new TreeMap<>(), id -> false));

@@ -11,7 +11,7 @@ final class RemovedRecordsTest {
     private final LeaderRig rig = new LeaderRig();
     private final Worker ann = rig.worker("ann");
 
-    /** nats-server issue 2083. */
+    /** nats-server's issue 2083. */
     @Test
     void shouldGoOnWhenRetentionTakesTheDelayedRecordsThatFillTheLimit() {
         rig.first.append(21, 100);

@@ -140,7 +140,7 @@ final class QueueMemberTest implements QueueMember.Owner {
         assertThat(queue.waiting()).isEmpty();
     }
 
-    /** Pulsar issue 5881: a record that crashes the worker must not take the last attempts of other leaders with it. */
+    /** Pulsar's issue 5881: a record that crashes the worker must not take the last attempts of other leaders with it. */
     @Test
     void shouldHoldNothingElseWhenItHandsOverARepeatedRecord() {
         queue.deliveries = 5;
