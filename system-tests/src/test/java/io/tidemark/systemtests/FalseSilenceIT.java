@@ -54,7 +54,7 @@ final class FalseSilenceIT {
     @BeforeEach
     void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         brokers = new NamespacedBrokers(directory);
-        brokers.start();
+        brokers.start(patiently()::until);
     }
 
     @AfterEach

@@ -1,7 +1,5 @@
 package io.tidemark.systemtests;
 
-import static org.awaitility.Awaitility.await;
-
 import io.tidemark.chaos.broker.ChaosBroker;
 import io.tidemark.chaos.broker.Switches;
 import io.tidemark.chaos.cluster.Distribution;
@@ -11,12 +9,13 @@ import io.tidemark.model.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 
 /**
  * Three real brokers whose files obey {@link Switches}, and ZooKeeper. Broker {@value #FAR_BROKER} has a network namespace to itself.
@@ -46,14 +45,12 @@ final class NamespacedBrokers {
     }
 
     /** Broker 1 becomes the controller. A short fault of a controller can end before its successor has moved a leader. */
-    void start() throws IOException {
+    void start(Consumer<Callable<Boolean>> await) throws IOException {
         HOST.create();
         String zooKeeper = HOME.resolve("bin/tidemark-zookeeper").toString();
         launch("zookeeper", List.of(zooKeeper, "--data-dir", "data", "--port", "9000", "--host", NEAR));
         startBroker(1, bootstrap().get(0));
-        await().atMost(Duration.ofMinutes(2))
-                .ignoreExceptions()
-                .until(() -> log(1).stream().anyMatch(line -> line.contains("is the active controller")));
+        await.accept(() -> log(1).stream().anyMatch(line -> line.contains("is the active controller")));
         for (int id = 2; id <= FAR_BROKER; id++) {
             startBroker(id, bootstrap().get(id - 1));
         }
