@@ -314,6 +314,11 @@
       </dependency>
       <dependency>
         <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-util</artifactId>
+        <version>${tidemark.kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
         <artifactId>kerb-crypto</artifactId>
         <version>${tidemark.kerby.version}</version>
       </dependency>
