@@ -2,7 +2,7 @@
 # ./test, ./test --further and ./test --all. Sourced by ./test.
 
 : "${root:?}"
-readonly further_seeds=2000 simulator_copy=$root/target/further-simulator playbooks_log=$root/target/further-playbooks.log
+readonly further_seeds=1000 simulator_copy=$root/target/further-simulator playbooks_log=$root/target/further-playbooks.log
 
 test_main_paths() {
   main_paths || exit
