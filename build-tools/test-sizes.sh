@@ -61,13 +61,18 @@ has_short_tests() {
 
 # Provides what the *IT classes need beside a JDK and Maven. With CI set, something that is missing ends the script or fails its test.
 offer_outside_programs() {
+  local releases
   require_tools
+  # The builds use one core, and the rest mostly downloads. offer_releases repeats a build that has failed, and judges it.
+  provide_releases &
+  releases=$!
   offer_python_packages
-  offer_releases
   offer_kafka_clients
   offer_s3proxy
   offer_shells
   offer_browser
+  wait "$releases" || true
+  offer_releases
 }
 
 further_stages() {
