@@ -10,7 +10,6 @@
   <artifactId>kafka-tests</artifactId>
   <properties>
     <tidemark.kafka.version>${tidemark.kafka.newest}</tidemark.kafka.version>
-    <jackson.version>2.21.7</jackson.version>
     <!-- The tests run on the Netty that the distribution ships, grpc-netty-relocated. -->
     <maven.test.dependency.excludes>io.grpc:grpc-netty-shaded</maven.test.dependency.excludes>
   </properties>
@@ -60,19 +59,16 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-      <version>${jackson.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,0 +1,15 @@
+package io.tidemark.cli.serde;
+
+import com.google.gson.JsonElement;
+
+/** The result of decoding a key or a value. */
+public sealed interface Decoded {
+    /** @param format for people, such as {@code Avro shop.Order, schema 7} or {@code int64} */
+    record Value(JsonElement json, String format) implements Decoded {}
+
+    /** The bytes are shown as they are, with the reason. */
+    record Failed(String reason) implements Decoded {}
+
+    /** There is nothing to decode: the bytes are null, or claim no schema. They are shown as they are. */
+    record Raw() implements Decoded {}
+}
