@@ -78,7 +78,7 @@
                 <fileset>
                   <directory>${project.build.directory}/tidemark-${project.version}</directory>
                   <includes>
-                    <include>lib/*.jar</include>
+                    <include>lib/**/*.jar</include>
                   </includes>
                 </fileset>
               </filesets>

@@ -28,7 +28,7 @@ import java.util.zip.ZipFile;
  */
 final class BillOfMaterials {
     private static final String APACHE = "Apache-2.0";
-    private static final Pattern LEGAL_FILE = Pattern.compile("(?i)META-INF/(.*/)?(LICENSE|NOTICE)[^/]*");
+    private static final Pattern LEGAL_FILE = Pattern.compile("(?i)META-INF/(.*[/-])?(LICENSE|NOTICE)[^/]*");
     private static final Pattern MAVEN_RECORD = Pattern.compile("META-INF/maven/.*/pom\\.properties");
     private static final String RELOCATED = "grpc-netty-relocated";
 

@@ -53,7 +53,30 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.tidemark:*</exclude>
+        <exclude>com.ethlo.time:*</exclude>
+        <exclude>com.fasterxml.jackson.core:*</exclude>
+        <exclude>com.networknt:*</exclude>
+        <exclude>com.squareup.okio:*</exclude>
+        <exclude>com.squareup.wire:*</exclude>
+        <exclude>org.apache.avro:*</exclude>
+        <exclude>org.jetbrains.kotlin:*</exclude>
       </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+    <dependencySet>
+      <!-- The libraries for schemas, which the set above excludes. No server has this directory on its class path. -->
+      <outputDirectory>lib/cli</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>com.ethlo.time:*</include>
+        <include>com.fasterxml.jackson.core:*</include>
+        <include>com.networknt:*</include>
+        <include>com.squareup.okio:*</include>
+        <include>com.squareup.wire:*</include>
+        <include>org.apache.avro:*</include>
+        <include>org.jetbrains.kotlin:*</include>
+      </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </dependencySet>

@@ -15,6 +15,7 @@ if [ "${1:-}" = --server ]; then
   kind=server
   shift
 fi
+[ "$kind" = server ] || class_path=$cli_class_path
 find_java
 place=${1:-$TIDEMARK_HOME/lib}
 name=$(archive_name "$kind")

@@ -11,6 +11,9 @@ TIDEMARK_HOME=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 export TIDEMARK_HOME
 # The file in conf/ by which a server process logs.
 logging=logback-server.xml
+class_path="$TIDEMARK_HOME/lib/*"
+# Only the command line gets the libraries for schemas.
+cli_class_path="$class_path:$TIDEMARK_HOME/lib/cli/*"
 
 # shellcheck source=deploy/src/main/dist/libexec/jvm-flags.sh
 . "$TIDEMARK_HOME/libexec/jvm-flags.sh"
@@ -57,7 +60,7 @@ launch() {
   find_tmpdir_flags
   # shellcheck disable=SC2086
   exec "$java" ${TIDEMARK_HEAP_OPTS:-$heap} "${access_flags[@]}" "${safety_flags[@]}" "${flags[@]}" -Dfile.encoding=UTF-8 \
-    "-Dtidemark.home=$TIDEMARK_HOME" ${TIDEMARK_OPTS:-} "${tmpdir_flags[@]}" -cp "$TIDEMARK_HOME/lib/*" "$main" "$@"
+    "-Dtidemark.home=$TIDEMARK_HOME" ${TIDEMARK_OPTS:-} "${tmpdir_flags[@]}" -cp "$class_path" "$main" "$@"
 }
 
 # CRC32C uses the processor's instruction only where the optimising compiler has compiled it, and it is called just once for
@@ -102,6 +105,7 @@ launch_server_main() {
 launch_cli() {
   find_java
   find_archive
+  class_path=$cli_class_path
   launch_cli_main io.tidemark.cli.Tidemark ${archive_flag:+"$archive_flag"} "$@"
 }
 
@@ -131,7 +135,7 @@ archive_name() {
   local key suffix=jsa
   if [ "$1" = server ] && [ "$version" -ge 25 ]; then suffix=aot; fi
   key=$({
-    stat -L -c '%n %s %Y' "$java" "$TIDEMARK_HOME"/lib/*.jar || true
+    stat -L -c '%n %s %Y' "$java" "$TIDEMARK_HOME"/lib/{,cli/}*.jar || true
     cksum "$TIDEMARK_HOME"/lib/tidemark-*.jar || true
     cat "$release" || true
   } 2>/dev/null | cksum)

@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +49,7 @@ final class BillOfMaterialsIT {
         assertThat(licenseOf("zstd-jni-")).content().contains("Karavelov", "Redistributions in binary form");
         assertThat(licenseOf("jmustache-")).content().contains("Bayne", "Redistributions in binary form");
         assertThat(licenseOf("uplot-")).content().contains("Sorokin", "Permission is hereby granted");
+        assertThat(licenseOf("jackson-core-")).content().contains("Permission is hereby granted");
         assertThat(licenseOf("picocli-")).content().contains("Apache-2.0.txt");
         assertThat(home.resolve("licenses/Apache-2.0.txt")).hasSameTextualContentAs(home.resolve("LICENSE"));
     }
@@ -76,16 +79,19 @@ final class BillOfMaterialsIT {
     /** With gRPC's own jar beside it, the order of the class path would choose the Netty. */
     @Test
     void shouldShipTheListenersNettyOnlyInTheRelocatedJar() throws Exception {
-        List<Path> withNetty = new ArrayList<>();
-        for (Path jar : jars(home)) {
-            try (ZipFile zip = new ZipFile(jar.toFile())) {
-                if (zip.stream().anyMatch(entry -> entry.getName().matches("io/grpc/netty/.*|io/netty/.*/http2/.*"))) {
-                    withNetty.add(jar);
-                }
-            }
-        }
+        assertThat(jarsWith("io/grpc/netty/.*|io/netty/.*/http2/.*")).containsExactly(jar("grpc-netty-relocated-"));
+    }
 
-        assertThat(withNetty).containsExactly(jar("grpc-netty-relocated-"));
+    /** ArchiveScriptsTest shows that no server has that directory on its class path. */
+    @Test
+    void shouldShipTheLibrariesForSchemasOnlyInTheDirectoryOfTheCommandLine() throws Exception {
+        List<Path> ofTheCommandLine = jars(home).stream()
+                .filter(jar -> jar.startsWith(home.resolve("lib/cli")))
+                .toList();
+
+        assertThat(jarsWith("(org/apache/avro|com/(fasterxml|squareup|networknt|ethlo)|okio|kotlin)/.*"))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(ofTheCommandLine);
     }
 
     @Test
@@ -152,8 +158,21 @@ final class BillOfMaterialsIT {
                 .orElseThrow();
     }
 
+    private List<Path> jarsWith(String entryRegex) throws IOException {
+        Predicate<String> wanted = Pattern.compile(entryRegex).asMatchPredicate();
+        List<Path> found = new ArrayList<>();
+        for (Path jar : jars(home)) {
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                if (zip.stream().anyMatch(entry -> wanted.test(entry.getName()))) {
+                    found.add(jar);
+                }
+            }
+        }
+        return found;
+    }
+
     private static List<Path> jars(Path home) throws IOException {
-        try (Stream<Path> files = Files.list(home.resolve("lib"))) {
+        try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
             return files.filter(file -> file.toString().endsWith(".jar")).toList();
         }
     }

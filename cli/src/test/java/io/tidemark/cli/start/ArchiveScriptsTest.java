@@ -23,6 +23,7 @@ final class ArchiveScriptsTest {
             echo "$@"
             if [[ $* =~ -Xshare:dump|AOTMode=create && $* =~ (SharedArchiveFile|AOTCache)=([^ ]+) ]]; then
               printf classes >"${BASH_REMATCH[2]}"
+              echo "$@" >"$JAVA_HOME/dumped"
             fi
             """;
 
@@ -37,6 +38,7 @@ final class ArchiveScriptsTest {
         for (String script : List.of(
                 "bin/tidemark",
                 "bin/tidemark-server",
+                "bin/tidemark-zookeeper",
                 "libexec/launch.sh",
                 "libexec/jvm-flags.sh",
                 "libexec/archive-classes.sh")) {
@@ -95,6 +97,26 @@ final class ArchiveScriptsTest {
 
         // then
         assertThat(run("bin/tidemark-server", "--help")).doesNotContain("SharedArchiveFile");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tidemark, version, '', LIB/*:LIB/cli/*",
+        "tidemark-server, --help, --server, LIB/*",
+        "tidemark-server, --check-config, --server, LIB/*",
+        "tidemark-zookeeper, --help, --server, LIB/*"
+    })
+    void shouldGiveTheLibrariesForSchemasOnlyToTheCommandLineAndItsArchive(
+            String program, String argument, String kind, String classPath) throws Exception {
+        // given
+        String option = " -cp " + classPath.replace("LIB", home.toRealPath() + "/lib") + " ";
+
+        // when
+        run("libexec/archive-classes.sh", kind);
+
+        // then
+        assertThat(home.resolve("jdk/dumped")).content().contains(option);
+        assertThat(run("bin/" + program, argument)).contains(option);
     }
 
     @Test
