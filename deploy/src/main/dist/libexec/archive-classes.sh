@@ -6,6 +6,8 @@
 #
 # With --server it makes the archive of brokers and ZooKeeper instead, which they look for in lib/ and never make themselves.
 # That runs a small cluster on loopback for some seconds.
+#
+# Each of its three runs of Java is killed after TIDEMARK_ARCHIVE_TIMEOUT seconds, by default 600.
 set -euo pipefail
 # shellcheck source=deploy/src/main/dist/libexec/launch.sh
 . "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/launch.sh"
@@ -37,6 +39,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$fresh" "$work"' EXIT
 # Java ends by itself on Ctrl-C, which would pass for a failure.
 trap 'exit 130' INT
+# A Java that hangs would keep the lock for ever. Without --foreground it would not get Ctrl-C.
+limit=${TIDEMARK_ARCHIVE_TIMEOUT:-600}
+java_wrapper=(timeout --foreground --signal=KILL "$limit")
 
 # run MAIN_CLASS ARGUMENT JVM_FLAGS...: as the processes run that will use the archive.
 run() (
@@ -61,7 +66,10 @@ make_archive() {
   fi && sync "$fresh"
 }
 
-if ! make_archive </dev/null >/dev/null 2>&1; then
+status=0
+make_archive </dev/null >/dev/null 2>&1 || status=$?
+if [ "$status" != 0 ]; then
+  [ "$status" != 137 ] || echo "${0##*/}: Java was killed; its time limit is $limit s (TIDEMARK_ARCHIVE_TIMEOUT)" >&2
   # No command tries again for these jars and this Java.
   : >"$place/$name.failed"
   echo "${0##*/}: $java could not create a class-data archive; Tidemark works without it, and starts more slowly" >&2

@@ -14,6 +14,8 @@ logging=logback-server.xml
 class_path="$TIDEMARK_HOME/lib/*"
 # Only the command line gets the libraries for schemas.
 cli_class_path="$class_path:$TIDEMARK_HOME/lib/cli/*"
+# A command that runs Java, such as timeout with its options.
+java_wrapper=()
 
 # shellcheck source=deploy/src/main/dist/libexec/jvm-flags.sh
 . "$TIDEMARK_HOME/libexec/jvm-flags.sh"
@@ -59,7 +61,7 @@ launch() {
   find_access_flags "$version"
   find_tmpdir_flags
   # shellcheck disable=SC2086
-  exec "$java" ${TIDEMARK_HEAP_OPTS:-$heap} "${access_flags[@]}" "${safety_flags[@]}" "${flags[@]}" -Dfile.encoding=UTF-8 \
+  exec "${java_wrapper[@]}" "$java" ${TIDEMARK_HEAP_OPTS:-$heap} "${access_flags[@]}" "${safety_flags[@]}" "${flags[@]}" -Dfile.encoding=UTF-8 \
     "-Dtidemark.home=$TIDEMARK_HOME" ${TIDEMARK_OPTS:-} "${tmpdir_flags[@]}" -cp "$class_path" "$main" "$@"
 }
 

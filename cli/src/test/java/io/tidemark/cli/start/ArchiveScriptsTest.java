@@ -122,7 +122,7 @@ final class ArchiveScriptsTest {
     @Test
     void shouldNotRecordAnInterruptionAsAFailure() throws Exception {
         // given a Java that ends by itself on Ctrl-C, which the script gets too
-        Files.writeString(home.resolve("jdk/bin/java"), "#!/usr/bin/env bash\nkill -INT $PPID\nexit 130\n");
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/usr/bin/env bash\nkill -INT 0\nexit 130\n");
 
         // when
         Process process = command("libexec/archive-classes.sh", "").start();
@@ -130,6 +130,21 @@ final class ArchiveScriptsTest {
         // then
         assertThat(process.waitFor()).isEqualTo(130);
         assertThat(home.resolve("lib")).isDirectoryNotContaining("glob:**.failed");
+    }
+
+    @Test
+    void shouldKillAJavaThatHangs() throws Exception {
+        // given
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/usr/bin/env bash\ntrap '' TERM\nexec sleep 60\n");
+        ProcessBuilder script = command("libexec/archive-classes.sh", "--server");
+        script.environment().put("TIDEMARK_ARCHIVE_TIMEOUT", "0.2");
+
+        // when
+        Process process = script.start();
+
+        // then
+        assertThat(process.getInputStream()).asString(UTF_8).contains("its time limit is 0.2 s");
+        assertThat(process.waitFor()).isEqualTo(1);
     }
 
     @Test
@@ -176,10 +191,10 @@ final class ArchiveScriptsTest {
         return output;
     }
 
-    /** A build in the background ignores SIGINT, and so would the script. */
+    /** A build in the background ignores SIGINT, and so would the script. It gets a process group, as from a terminal. */
     private ProcessBuilder command(String script, String argument) {
         String path = home.resolve(script).toString();
-        ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", "bash", path, argument);
+        ProcessBuilder builder = new ProcessBuilder("setsid", "env", "--default-signal=INT", "bash", path, argument);
         builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
         builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
         return builder.redirectErrorStream(true);
