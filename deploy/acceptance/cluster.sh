@@ -58,6 +58,11 @@ pack "$next" "$next_version"
 # Only a cluster that is created by a version with the autopilot has it on.
 if [[ $(tidemark --help) = *autopilot* ]]; then mode=on; else mode=advise; fi
 
+start_kdc
+add_principals kafka/broker{1,2,3,5}
+# A jar lists the names of its classes uncompressed. A version without Kerberos gets its keytabs after the upgrade.
+if grep -q ServiceKeytab "$work/tidemark-$version"/lib/tidemark-server-*.jar; then set_kerberos_variables; fi
+
 step "install.yml on six bare hosts, with $version"
 boot "${members[@]}" "${brokers[@]}" broker4 broker5
 if [ "$from" = none ]; then play install; else as_release "$from" play install; fi
@@ -82,6 +87,17 @@ expect_mode "after the rollback" "$mode"
 # As in a cluster that was only upgraded: a stored mode would be reason enough for install.yml to leave it.
 latest config unset cluster autopilot.mode
 
+if ! grep -q ^tidemark_keytab: "$work/group_vars/all.yml"; then
+  step "configure.yml with a listener for Kerberos"
+  set_kerberos_variables
+  play configure
+  expect_restarts 3
+fi
+
+step "configure.yml with a keytab that has no broker's key"
+play_refused 'has no key for kafka/HOST' configure --limit broker3 -e "tidemark_keytab=$work/kdc/application.keytab"
+expect_keytabs broker{1..3}
+
 step "configure.yml with a store whose CA is no certificate"
 cat >"$work/store.yml" <<END
 tidemark_store_url: s3://history
@@ -92,10 +108,12 @@ tidemark_settings: {remote.s3.sts.endpoint: "https://127.0.0.1:1", remote.s3.web
 END
 play_refused 'remote.s3.ca.file: .*store-ca.pem.*certificate' configure --limit broker3 -e "@$work/store.yml"
 
-step "configure.yml with a flag that no JVM starts with, and again without"
+step "configure.yml with a flag that no JVM starts with, and again without it and with new keytabs"
 play_refused 'Unrecognized VM option' configure --limit broker2,broker3 -e tidemark_jvm_flags=-XX:+Nonsense
+rotate_keys kafka/broker{1..3}
 play configure
 expect_restarts 1
+expect_keytabs broker{1..3}
 
 step certs.yml
 certificates >"$work/certificates"
@@ -106,13 +124,17 @@ expect_restarts 0
 
 step add-broker.yml
 echo 'broker4 tidemark_broker_id=4' >>"$work/inventory.ini"
+play_refused 'broker4 has no keytab' add-broker -e broker=broker4
+add_principals kafka/broker4
 play add-broker -e broker=broker4
+expect_keytabs broker4
 tidemark broker list --all
 expect "each broker holds 6 of the 24 replicas" 4 "$(tidemark broker list --all -o jsonl | grep -c '"replicas":6,')"
 expect_restarts 0
 
 step decommission.yml
 play decommission -e broker=broker1
+expect "its keytab is deleted" 1 "$(status_of on broker1 test -e /etc/tidemark/kafka.keytab)"
 sed -i /^broker1/d "$work/inventory.ini"
 tidemark broker list --all
 expect "brokers 2, 3 and 4 are left" '2 3 4' "$(tidemark broker list -o name | xargs)"
@@ -147,6 +169,7 @@ step "rolling-restart.yml, with broker2 still in the inventory"
 feign_slow_broker broker4
 play rolling-restart
 expect_restarts 3
+expect_keytabs broker{3..5}
 expect "a slow broker is awaited only after the drain" 'slow drain slow can-stop undrain' "$(on broker4 uniq /run/calls | xargs)"
 expect_alert TidemarkBrokerDown firing broker2
 expect "TidemarkBrokerGone has taken over from TidemarkBrokerMissing" 0 "$(status_of await 180 holds \

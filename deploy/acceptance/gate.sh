@@ -25,9 +25,11 @@ step "the check between two restarts"
 expect "a restarted broker's hand-over stops it" stops "$(gate true warnings coordinator-handed-over 'brokers 1, 2')"
 expect "another broker's does not" warns "$(gate true warnings coordinator-handed-over 'broker 11')"
 expect "nor one without a restart" warns "$(gate false warnings coordinator-handed-over 'broker 1')"
-for kind in coordinator-unavailable token-keys-unavailable; do
+for kind in coordinator-unavailable token-keys-unavailable keytab-unusable; do
   expect "$kind stops it" stops "$(gate true problems "$kind" 'broker 1')"
 done
-for kind in coordinator-state-unreadable deletions-waiting replica-outdated replicas-differ broker-slow broker-gone; do
+expect "another broker's keytab does not" warns "$(gate true problems keytab-unusable 'broker 2')"
+expect "nor do stalled dead letters" warns "$(gate true problems dead-letters-stalled 'broker 1')"
+for kind in coordinator-state-unreadable deletions-waiting replica-outdated replicas-differ broker-slow broker-gone queue-at-limit; do
   expect "$kind is printed" warns "$(gate true warnings "$kind" 'broker 1')"
 done

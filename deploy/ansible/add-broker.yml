@@ -13,6 +13,9 @@
   serial: 1
   become: true
   tasks:
+    - name: Require the keytab
+      ansible.builtin.import_role: {name: tidemark, tasks_from: require-keytab}
+
     - name: Install
       ansible.builtin.import_role: {name: common, tasks_from: install}
 

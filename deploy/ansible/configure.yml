@@ -20,6 +20,9 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: Require the keytab
+      ansible.builtin.import_role: {name: tidemark, tasks_from: require-keytab}
+
     - name: Order
       ansible.builtin.import_role: {name: tidemark, tasks_from: order}
 

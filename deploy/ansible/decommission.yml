@@ -54,7 +54,8 @@
         path: /etc/tidemark/{{ item }}
         state: absent
       loop: >-
-        {{ ['zookeeper.digest', 'store.credentials', 'mirror-sources', 'tls/admin.pem', 'tls/broker-' ~ retired_id ~ '.pem', 'tls/quorum/broker-' ~ retired_id ~ '.pem']
+        {{ ['zookeeper.digest', 'store.credentials', 'mirror-sources', 'kafka.keytab',
+            'tls/admin.pem', 'tls/broker-' ~ retired_id ~ '.pem', 'tls/quorum/broker-' ~ retired_id ~ '.pem']
            + hostvars[broker].tidemark_kafka_listeners | default([]) | map(attribute='name') | map('lower')
              | map('regex_replace', '^', 'tls/listener-') | map('regex_replace', '$', '.certificate.pem') | list }}
       delegate_to: "{{ broker }}"

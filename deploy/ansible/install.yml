@@ -14,6 +14,9 @@
         fail_msg: tidemark_autopilot_initial_mode must be off, advise, repair or on, not "{{ tidemark_initial_mode }}"
         quiet: true
 
+    - name: Require the keytab
+      ansible.builtin.import_role: {name: tidemark, tasks_from: require-keytab}
+
     - name: Install the secrets
       ansible.builtin.import_role: {name: common, tasks_from: secrets}
 

@@ -27,6 +27,9 @@ tidemark_kafka_protocol: ""
 # Named listeners for Kafka's clients, after that one. Each has a name, a protocol and a port, and may have: bind; host and
 # advertised_port; certificate (with its key) and ca, which are PEM files on this machine; settings. See docs/listeners.md.
 tidemark_kafka_listeners: []
+# The absolute path of a broker's Kerberos keytab on this machine, which ansible-vault may encrypt; empty for none. For one of each host:
+# "{{ tidemark_secrets_dir }}/{{ inventory_hostname }}.keytab". Earlier releases have no Kerberos. See docs/kerberos.md.
+tidemark_keytab: ""
 tidemark_rack: ""
 tidemark_log_dirs: [/var/lib/tidemark/data]
 # The store of tiered topics: s3://bucket/prefix, or file:///directory on a file system that all brokers have mounted. Empty for none.

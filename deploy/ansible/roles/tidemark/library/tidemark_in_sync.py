@@ -23,7 +23,9 @@ OF_REPLICATION = {
     "disagreement",
 }
 # A broker with one of these turns clients away. If the restart is the cause, the same would happen to each further broker.
-OF_THIS_BROKER = {"coordinator-unavailable", "token-keys-unavailable"}
+# Another broker's keytab is no obstacle, since configure.yml replaces it only in that broker's turn.
+# Nor are dead-letters-stalled and queue-at-limit: they come from a queue's settings or members, and a restart loses none of its records.
+OF_THIS_BROKER = {"coordinator-unavailable", "token-keys-unavailable", "keytab-unusable"}
 # Only a warning while another broker can load the partition. After the same restart of each, perhaps none could.
 # Unreadable coordinator state is no obstacle: it outlasts restarts, and another version may be what can read it.
 OF_A_RESTARTED_BROKER = OF_THIS_BROKER | {"coordinator-handed-over"}

@@ -16,6 +16,11 @@
 - name: Install the files of the links' sources
   ansible.builtin.import_tasks: mirror-sources.yml
 
+# After the other files, which its check reads too.
+- name: Install the keytab
+  ansible.builtin.import_tasks: keytab.yml
+  when: tidemark_keytab | length > 0
+
 - name: Write the broker configuration
   ansible.builtin.template:
     src: "{{ item.path | basename }}.j2"

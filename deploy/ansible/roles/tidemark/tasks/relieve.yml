@@ -1,3 +1,13 @@
+# A broker whose keytab has become unusable runs on with its earlier keys, but would not start again.
+- name: Require a keytab that the broker can start with
+  ansible.builtin.command:
+    cmd: >-
+      setpriv --reuid tidemark --regid tidemark --init-groups
+      {{ tidemark_current }}/bin/tidemark-server --check-config --config /etc/tidemark/server.properties
+    chdir: /
+  changed_when: false
+  when: tidemark_keytab | length > 0
+
 # A slow broker is kept out of sync until another one is drained, so waiting for it here would never end.
 - name: Query the controller
   ansible.builtin.import_tasks: can-stop.yml
