@@ -201,6 +201,47 @@ tests:
       - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkCoordinatorUnavailable",alertstate="firing"})', exp_samples: []}
       - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkCoordinatorUnavailable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkDeadLettersStalled
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="DEAD_LETTERS_STALLED"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkDeadLettersStalled",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkDeadLettersStalled",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkQueueAtLimit
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="QUEUE_AT_LIMIT"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkQueueAtLimit",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkQueueAtLimit",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkQueueGivingUp
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_group_given_up_records{group="g",topic="t"}', values: 7x59 8+1x99}
+      - {series: 'tidemark_group_given_up_records{group="one-burst",topic="t"}', values: 0x59 50x99}
+    promql_expr_test:
+      - {eval_time: 74m, expr: 'count(ALERTS{alertname="TidemarkQueueGivingUp",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkQueueGivingUp",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkQueueRecordsRemoved
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_share_records_total{event="removed"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkQueueRecordsRemoved",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkQueueRecordsRemoved",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkKeytabUnusable
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_health_findings{kind="KEYTAB_UNUSABLE"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkKeytabUnusable",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkKeytabUnusable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkTransactionCoordinatorUnavailable
     interval: 1m
     input_series:

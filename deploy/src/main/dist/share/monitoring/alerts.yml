@@ -225,6 +225,39 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in topic {{ $labels.topic }}."
           runbook_url: docs/runbooks.md#tidemarkconsumerlag
 
+  - name: tidemark-queues
+    rules:
+      - alert: TidemarkDeadLettersStalled
+        expr: tidemark_health_findings{kind="DEAD_LETTERS_STALLED"} > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Queues cannot copy dead letters in {{ $value }} partitions that {{ $labels.instance }} leads."
+          runbook_url: docs/runbooks.md#tidemarkdeadlettersstalled
+
+      - alert: TidemarkQueueAtLimit
+        expr: tidemark_health_findings{kind="QUEUE_AT_LIMIT"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queues are at their limit of unfinished records in {{ $value }} partitions that {{ $labels.instance }} leads."
+          runbook_url: docs/runbooks.md#tidemarkqueueatlimit
+
+      - alert: TidemarkQueueGivingUp
+        expr: max by (cluster, group, topic) (delta(tidemark_group_given_up_records[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queue {{ $labels.group }} keeps giving up records of {{ $labels.topic }}."
+          runbook_url: docs/runbooks.md#tidemarkqueuegivingup
+
+      - alert: TidemarkQueueRecordsRemoved
+        expr: increase(tidemark_share_records_total{event="removed"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Records were deleted on {{ $labels.instance }} before a queue had finished them."
+          runbook_url: docs/runbooks.md#tidemarkqueuerecordsremoved
+
   - name: tidemark-transactions
     rules:
       - alert: TidemarkTransactionCoordinatorUnavailable
@@ -451,6 +484,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot load its changed certificate files."
           runbook_url: docs/runbooks.md#tidemarkcertificateunusable
+
+      - alert: TidemarkKeytabUnusable
+        expr: tidemark_health_findings{kind="KEYTAB_UNUSABLE"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its Kerberos keytab."
+          runbook_url: docs/runbooks.md#tidemarkkeytabunusable
 
   - name: tidemark-tiering
     rules:

@@ -63,6 +63,7 @@ final class MonitoringIT extends CommandsIT {
         ok("topic create written --replica-assignment 1:2");
         write("written", 0, 1);
         commit("readers", "written", 0);
+        ok("group seek jobs --queue -t written --to earliest -y");
         String lag = groupMetricsDuringATransaction("readers", new TopicPartition("written", 0));
         // The collector's series begin with its first pause.
         System.gc();
@@ -139,7 +140,7 @@ final class MonitoringIT extends CommandsIT {
         assertThat(sum("tidemark_zk_request_seconds_count")).isPositive();
     }
 
-    /** Of all brokers, once they show the group's lag and the transaction's offset. */
+    /** Of all brokers, once they show the group's lag, a queue's counts and the transaction's offset. */
     private String groupMetricsDuringATransaction(String group, TopicPartition partition) {
         try (var producer = Tidemark.builder()
                 .bootstrap(brokers.listenerOf(1).toString())
@@ -152,7 +153,9 @@ final class MonitoringIT extends CommandsIT {
             String metrics = patiently()
                     .until(
                             () -> brokers.metrics(1) + brokers.metrics(2) + brokers.metrics(3),
-                            text -> text.contains("lag_seconds{group=") && text.contains("pending_offset{group="));
+                            text -> text.contains("lag_seconds{group=")
+                                    && text.contains("held_records{group=")
+                                    && text.contains("pending_offset{group="));
             producer.abortTransaction();
             return metrics;
         }
