@@ -27,6 +27,7 @@ chaos-secure chaos_run --random --secure --client kafka --groups --transactions 
 chaos-two-versions chaos_run --random --beside 3f3b5f43 --rate 100 --zookeepers 1
 deploy-lint deploy/lint
 deploy-one-host deploy/acceptance/run one-host
+deploy-ensemble deploy/acceptance/run ensemble
 deploy-cluster deploy/acceptance/run cluster
 deploy-failed-install deploy/acceptance/run failed-install
 deploy-failed-upgrade deploy/acceptance/run failed-upgrade'

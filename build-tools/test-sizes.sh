@@ -76,14 +76,21 @@ offer_outside_programs() {
 }
 
 further_stages() {
-  local status=0 simulator
+  local status=0 simulator image=''
   require_system_tests sim
   copy_simulator || return
   run_stage simulator idle_simulator >"$simulator_copy/output" 2>&1 &
   simulator=$!
+  # The hosts' image takes minutes on one core, so it is made beside the downloads. Its packages come first, since apt runs only once at
+  # a time. The playbooks repeat either step if it has failed, and judge it.
+  if "$root/deploy/acceptance/run" packages 9<&-; then
+    run_stage "the hosts' image" "$root/deploy/acceptance/run" image 9<&- &
+    image=$!
+  fi
   run_stage shellcheck unless_unavailable shellcheck "$root/build-tools/lint-scripts" || return
   stage set-up "the releases, Kafka's clients, S3Proxy, a browser, two shells, and what the Python example needs"
   run_stage set-up offer_outside_programs || return
+  [ -z "$image" ] || wait "$image" || true
   run_stage "integration tests and playbooks" further_tests || return
   wait "$simulator" || status=$?
   cat "$simulator_copy/output"
@@ -140,7 +147,7 @@ ensemble_playbooks() {
     say "the playbooks' hosts need root on Debian"
     return 69
   fi
-  "$root/deploy/acceptance/run" ensemble --home "$(distribution)"
+  "$root/deploy/acceptance/run" ensemble --short --home "$(distribution)"
 }
 
 skipped_stages=()

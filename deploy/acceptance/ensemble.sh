@@ -39,6 +39,7 @@ for host in "${members[@]}"; do
   on "$host" systemctl restart zookeeper
   await 60 is_serving "$host"
   expect_write "after-$host"
+  [ -z "${short:-}" ] || return 0
 done
 
 step "the playbooks refuse another ensemble, another authority, and another build of the same version"

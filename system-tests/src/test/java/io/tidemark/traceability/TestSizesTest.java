@@ -76,7 +76,7 @@ final class TestSizesTest {
         List<String> parts = table.lines().map(row -> row.split(" ", 2)[0]).toList();
 
         assertThat(test.waitFor()).as(table).isZero();
-        assertThat(parts).doesNotHaveDuplicates().contains("upgrade");
+        assertThat(parts).doesNotHaveDuplicates().contains("upgrade", "seeds", "deploy-ensemble");
         assertThat(SOURCES.stream()
                         .filter(TestSource::isLong)
                         .map(TestSource::name)
