@@ -34,7 +34,7 @@ final class CatchUpIT {
 
     @AfterEach
     void stop() {
-        tidemark.run("dev", "stop", "--dir", cluster.toString());
+        CommandLine.killCluster(cluster);
     }
 
     /** Answers to its fetches hold several partitions, and are many times as large as the largest batch of a topic. */

@@ -28,6 +28,7 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ final class ReleasedDataIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldOpenFormat1WholeBeforeAndAfterTheFormatIsRaised() throws Exception {
         // given
         unpackAndVerify("format-1.tar.gz");
@@ -94,6 +96,7 @@ final class ReleasedDataIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldOpenFormat2WholeWithGroupsTransactionsAndUsers() throws Exception {
         // given
         unpackWithOpenTransactions("format-2.tar.gz");

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,22 +46,30 @@ final class SyncModeIT {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void shouldHaveEverythingAcknowledgedAfterEveryBrokerLostPower() throws IOException {
-        // given
+        keepEverythingThroughPowerLosses("first");
+    }
+
+    /** The second time, the brokers continue what they have recovered. */
+    @Test
+    @Tag("slow")
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void shouldHaveEverythingAcknowledgedAfterASecondPowerLoss() throws IOException {
+        keepEverythingThroughPowerLosses("first", "second");
+    }
+
+    private void keepEverythingThroughPowerLosses(String... rounds) throws IOException {
         start("log.flush.mode=sync");
-        List<String> acknowledged = new ArrayList<>(produce("first"));
+        List<String> acknowledged = new ArrayList<>();
+        for (String round : rounds) {
+            // given
+            acknowledged.addAll(produce(round));
 
-        // when
-        losePower();
+            // when
+            losePower();
 
-        // then
-        assertThat(consume()).containsExactlyElementsOf(sorted(acknowledged));
-
-        // when: once more, by brokers that continue what they had
-        acknowledged.addAll(produce("second"));
-        losePower();
-
-        // then
-        assertThat(consume()).containsExactlyElementsOf(sorted(acknowledged));
+            // then
+            assertThat(consume()).containsExactlyElementsOf(sorted(acknowledged));
+        }
     }
 
     private void start(String mode) {

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,13 +86,23 @@ final class PlainFailoverIT {
     // lost.
     @Test
     void shouldKeepEverythingAcknowledgedOnceAndInOrderWhileALeaderMoves() throws Exception {
+        keepEverythingThroughMoves(3);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepEverythingWhileLeadershipGoesRoundTwice() throws Exception {
+        keepEverythingThroughMoves(6);
+    }
+
+    private void keepEverythingThroughMoves(int moves) throws Exception {
         // given
         Traffic traffic = new Traffic(brokers.channel(1), TOPIC, PARTITIONS);
         traffic.begin();
         goOnFor(traffic, RECORDS);
 
         // when
-        for (int move = 0; move < 6; move++) {
+        for (int move = 0; move < moves; move++) {
             PartitionMetadata present = awaitInSync(0);
             int next = present.getLeader() % 3 + 1;
             assertThat(brokers.transfer(TOPIC, 0, next)).isEqualTo(ErrorCode.ERROR_CODE_NONE);
