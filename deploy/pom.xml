@@ -156,6 +156,21 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The first command would make it at the lowest priority, and the tests leave no core idle. -->
+            <id>cli-archive</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${tidemark.skip.tarball}</skip>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${project.build.directory}/tidemark-${project.version}/libexec/archive-classes.sh</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Saves the system tests two seconds for each broker that they start; a quick build does without. -->
             <id>server-archive</id>
             <phase>pre-integration-test</phase>
