@@ -12,7 +12,7 @@ crash stress_crash
 sweep stress_sweep
 faults stress_faults
 upgrade stress_upgrade
-seeds ./tidemark-sim run --seeds 1001..20000
+seeds ./tidemark-sim run --seeds 1..20000
 planted-faults ./tidemark-sim faults
 mutations build-tools/draw-mutations
 chaos-random chaos_run --random

@@ -2,12 +2,12 @@
 # ./test, ./test --further and ./test --all. Sourced by ./test.
 
 : "${root:?}"
-readonly further_seeds=1000 simulator_copy=$root/target/further-simulator playbooks_log=$root/target/further-playbooks.log
+readonly playbooks_log=$root/target/further-playbooks.log
 
 test_main_paths() {
   main_paths || exit
   stage "left to ./test --all" "$(further_classes) *IT classes, among them Kafka's clients, mirrors, S3, the console in a browser and the old releases;"
-  printf '   shellcheck; %s more seeds of the simulator; the playbooks. ./test --further runs only these, on this build.\n' "$further_seeds"
+  printf '   shellcheck; the playbooks. ./test --further runs only these, on this build.\n'
 }
 
 test_all() {
@@ -76,11 +76,8 @@ offer_outside_programs() {
 }
 
 further_stages() {
-  local status=0 simulator image=''
+  local image=''
   require_system_tests sim
-  copy_simulator || return
-  run_stage simulator idle_simulator >"$simulator_copy/output" 2>&1 &
-  simulator=$!
   # The hosts' image takes minutes on one core, so it is made beside the downloads. Its packages come first, since apt runs only once at
   # a time. The playbooks repeat either step if it has failed, and judge it.
   if "$root/deploy/acceptance/run" packages 9<&-; then
@@ -91,23 +88,7 @@ further_stages() {
   stage set-up "the releases, Kafka's clients, S3Proxy, a browser, two shells, and what the Python example needs"
   run_stage set-up offer_outside_programs || return
   [ -z "$image" ] || wait "$image" || true
-  run_stage "integration tests and playbooks" further_tests || return
-  wait "$simulator" || status=$?
-  cat "$simulator_copy/output"
-  return "$status"
-}
-
-copy_simulator() {
-  rm -rf "$simulator_copy" && mkdir -p "$simulator_copy" &&
-    cp -r "$root/system-tests/target/classes" "$(distribution)/lib" "$simulator_copy"
-}
-
-# Runs the seeds in the processor time that the other stages leave. Where Linux schedules by session, nice counts only within one, and
-# the tests' brokers have their own. So the simulator gets a session too, of the lowest priority.
-idle_simulator() {
-  TIDEMARK_SIM_CLASS_PATH="$simulator_copy/classes:$simulator_copy/lib/*" \
-    setsid --wait bash -c '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 19 "$@"' - \
-    "$root/tidemark-sim" run --seeds "1..$further_seeds"
+  run_stage "integration tests and playbooks" further_tests
 }
 
 # The playbooks use one core of two, so they run beside the tests that need no distribution. The others follow, because their build
