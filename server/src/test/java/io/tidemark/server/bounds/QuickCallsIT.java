@@ -29,7 +29,7 @@ final class QuickCallsIT {
     private static final int AT_ONCE = 64;
     private static final int WARM_UP = 5_000;
 
-    /** A timer of each call would be at least 72 bytes, with what it holds several hundred: 6 MB of 20,000 calls. */
+    /** A timer of each call would be at least 72 bytes, with what it holds several hundred: 15 MB of 50,000 calls. */
     private static final long HEAP_TOLERANCE_BYTES = 3 << 20;
 
     /** Housekeeping of either end, which comes and goes. */
@@ -40,7 +40,7 @@ final class QuickCallsIT {
 
     @Test
     void shouldKeepNoTimersOfCallsThatAreDone() throws Exception {
-        call(20_000);
+        call(50_000);
     }
 
     @Test
