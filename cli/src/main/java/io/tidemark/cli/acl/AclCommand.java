@@ -163,10 +163,8 @@ public final class AclCommand {
         @Override
         public Integer call() {
             List<Acl> acls = edit.acls();
-            if (!edit.dryRun.isAsked()) {
-                confirmation.require(
-                        "This deletes " + acls + ", which also affects connected clients.", "no ACL was deleted");
-            }
+            confirmation.require(
+                    "This deletes " + acls + ", which also affects connected clients.", "no ACL was deleted");
             return edit.apply(new AclChange(List.of(), acls), "deleted") ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }

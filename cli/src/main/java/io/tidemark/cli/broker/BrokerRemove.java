@@ -46,12 +46,12 @@ public final class BrokerRemove implements Callable<Integer> {
 
     private BrokerStatus remove(BrokerSession session) {
         BrokerStatus broker = session.alter(brokerId, BrokerAction.REMOVE, Wire.Effect.SAID);
-        if (dryRun.isAsked()) {
-            return broker;
-        }
         confirmation.require(
                 "Broker " + brokerId + ", last at " + broker.client() + ", can never join the cluster again.",
                 "broker " + brokerId + " was not removed");
+        if (dryRun.isAsked()) {
+            return broker;
+        }
         return session.alter(brokerId, BrokerAction.REMOVE, Wire.Effect.APPLIED);
     }
 }

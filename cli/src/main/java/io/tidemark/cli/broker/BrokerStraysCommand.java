@@ -176,12 +176,10 @@ final class BrokerStraysCommand {
             String topic = chosen.get(chosen.size() - 1).partition().topic();
             SortedSet<Integer> numbers = new TreeSet<>();
             chosen.forEach(stray -> numbers.add(stray.partition().partition()));
-            if (!dryRun.isAsked()) {
-                confirmation.require(
-                        "The stray replicas of partitions " + numbers + " of " + topic + " on broker " + brokerId + " ("
-                                + size(chosen) + ") will be deleted; they may be the only copies.",
-                        "stray replicas of broker " + brokerId + " were not removed");
-            }
+            confirmation.require(
+                    "The stray replicas of partitions " + numbers + " of " + topic + " on broker " + brokerId + " ("
+                            + size(chosen) + ") will be deleted; they may be the only copies.",
+                    "stray replicas of broker " + brokerId + " were not removed");
             print(cluster.answer(
                     what,
                     admin.removeStrays(

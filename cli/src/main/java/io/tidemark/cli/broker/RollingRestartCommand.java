@@ -115,7 +115,9 @@ public final class RollingRestartCommand implements Callable<Integer> {
             refuseIfUnsafe(session, journal, plan);
             if (!dryRun.isAsked()) {
                 plan.forEach(step -> output.output().note("plan: broker " + step.brokerId() + ": " + step.command()));
-                confirmation.require("These brokers will be restarted in this order.", "no broker was restarted");
+            }
+            confirmation.require("These brokers will be restarted in this order.", "no broker was restarted");
+            if (!dryRun.isAsked()) {
                 run(session, journal, plan);
             } else {
                 // Each step's first change. Only a live broker is drained.

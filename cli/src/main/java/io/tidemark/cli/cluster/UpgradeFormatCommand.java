@@ -49,10 +49,12 @@ final class UpgradeFormatCommand implements Callable<Integer> {
         boolean isNeeded = planned.after() > planned.before();
         String change = " the storage format from " + planned.before() + " to " + planned.after();
         String sentence = isNeeded ? "would raise" + change : "the storage format is already " + planned.after();
-        if (isNeeded && !dryRun.isAsked()) {
+        if (isNeeded) {
             confirmation.require(
                     "This raises" + change + ". Afterwards no broker can be rolled back to an older format.",
                     "the storage format was not raised");
+        }
+        if (isNeeded && !dryRun.isAsked()) {
             // Its result is not shown: after a change of controller, the repeated request finds nothing left to do.
             var unused = upgrade(Wire.Effect.APPLIED);
             sentence = "raised" + change;

@@ -49,11 +49,11 @@ abstract class ConfigEdit implements Callable<Integer> {
                 TopicLookup lookup = new TopicLookup(cluster, "cannot change " + target.label());
                 SpareReplicas.ofSettings(lookup.find(admin, target.name()), set).ifPresent(output.output()::note);
             }
+            new ConfigConfirmation(cluster, admin, target.kind(), target.name())
+                    .require(confirmation, set, unset, checked);
             if (dryRun.isAsked()) {
                 return checked;
             }
-            new ConfigConfirmation(cluster, admin, target.kind(), target.name())
-                    .require(confirmation, set, unset, checked);
             return alter(admin, set, unset, Wire.Effect.APPLIED);
         });
         JsonObject overrides = new JsonObject();

@@ -66,11 +66,9 @@ final class GroupDelete extends GroupSubcommand {
                     ExitCode.FAILED, what + ": it has none", "tidemark group describe lists the group's offsets");
         }
         warnOfDeadLetters(progress(admin, what, found));
-        if (!dryRun.isAsked()) {
-            String loss =
-                    offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
-            confirmation.require(group, "This deletes " + subject + "." + loss, "nothing was deleted");
-        }
+        String loss =
+                offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
+        confirmation.require(group, "This deletes " + subject + "." + loss, "nothing was deleted");
         if (found.isQueue() && topic != null) {
             unlessActive(what, admin.groups().deleteQueueProgress(group, topic, dryRun.effect()));
         } else {

@@ -93,16 +93,17 @@ abstract class OffsetsCommand extends GroupSubcommand {
         if (before.isEmpty()) {
             out.progress("group " + group + " has no offsets yet");
         }
+        List<String> question = new ArrayList<>();
+        // The report of a dry run has these figures.
         if (!dryRun.isAsked()) {
-            List<String> question = new ArrayList<>();
             plan.forEach(each ->
                     question.add(each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after()));
-            question.add("These offsets of group " + group + " will be changed.");
-            if (isQueue) {
-                question.add("The queue delivers all records from there on, also finished ones, and none before.");
-            }
-            confirmation.require(group, question, "the offsets of group " + group + " were not changed");
         }
+        question.add("These offsets of group " + group + " will be changed.");
+        if (isQueue) {
+            question.add("The queue delivers all records from there on, also finished ones, and none before.");
+        }
+        confirmation.require(group, question, "the offsets of group " + group + " were not changed");
         SortedMap<TopicPartition, CommittedOffset> commits = new TreeMap<>();
         plan.forEach(each -> commits.put(each.wanted().partition(), each.commit()));
         SortedMap<TopicPartition, ErrorCode> results = unlessActive(

@@ -69,11 +69,11 @@ final class MirrorDelete implements Callable<Integer> {
                     : e;
         }
         requireNothingLeft(session, old);
+        confirmation.require(
+                "Groups that have not moved yet will begin at the offsets that were copied last, and nothing will watch the source of link "
+                        + name + " any more.",
+                session.what());
         if (!dryRun.isAsked()) {
-            confirmation.require(
-                    "Groups that have not moved yet will begin at the offsets that were copied last, and nothing will watch the source of link "
-                            + name + " any more.",
-                    session.what());
             session.answer(admin.alterMirror(change));
         }
         JsonObject json = MirrorFormat.json(old);

@@ -77,13 +77,13 @@ final class MirrorFailover implements Callable<Integer> {
                             && each.age().compareTo(RECENT) < 0)) {
                 out.note("warning: the source has responded just now; tidemark mirror promote would lose no record");
             }
+            confirmation.require(
+                    name,
+                    LinkTopics.some(topics)
+                            + " will take writes here. Records that were not copied are lost, and open"
+                            + " transactions are aborted.",
+                    session.what());
             if (!dryRun.isAsked()) {
-                confirmation.require(
-                        name,
-                        LinkTopics.some(topics)
-                                + " will take writes here. Records that were not copied are lost, and open"
-                                + " transactions are aborted.",
-                        session.what());
                 SwitchReport.apply(session, change, "repeat the command");
             }
         }

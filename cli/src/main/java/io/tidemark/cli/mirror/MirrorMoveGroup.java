@@ -60,16 +60,14 @@ final class MirrorMoveGroup implements Callable<Integer> {
 
     private int run(MirrorSession session) {
         var unused = session.describe(name);
-        if (!dryRun.isAsked()) {
-            confirmation.require(
-                    group,
-                    List.of(
-                            "Link " + name + " will never copy the offsets of group " + group + " again.",
-                            isForced
-                                    ? "What it has read or still reads at the source may be read again here."
-                                    : "Its consumers at the source must have stopped."),
-                    "nothing was moved");
-        }
+        confirmation.require(
+                group,
+                List.of(
+                        "Link " + name + " will never copy the offsets of group " + group + " again.",
+                        isForced
+                                ? "What it has read or still reads at the source may be read again here."
+                                : "Its consumers at the source must have stopped."),
+                "nothing was moved");
         MoveOutcome outcome =
                 session.answer(session.admin().mirrors().moveGroup(name, group, isForced, dryRun.effect()));
         if (outcome.kind() == MoveOutcome.Kind.REFUSED) {

@@ -198,6 +198,12 @@ final class MirrorPromote implements Callable<Integer> {
 
             warnOfSkippedOffsets(mirrors, out);
             warnOfLaterStarts(first, out);
+            confirmation.require(
+                    (producersStopped
+                                    ? "Provided that nothing writes to them at the source, "
+                                    : "The source will refuse writes to them, and ")
+                            + LinkTopics.some(mirrors.names()) + " will take writes here instead of being copied.",
+                    session.what());
             if (dryRun.isAsked()) {
                 MirrorChange change = new MirrorChange.Switch(name, List.copyOf(mirrors.names()), false);
                 session.answer(session.admin().alterMirror(change, Wire.Effect.VALIDATE_ONLY));
@@ -205,12 +211,6 @@ final class MirrorPromote implements Callable<Integer> {
                 printPlan(mirrors.names(), first, out);
                 return ExitCode.OK;
             }
-            confirmation.require(
-                    (producersStopped
-                                    ? "Provided that nothing writes to them at the source, "
-                                    : "The source will refuse writes to them, and ")
-                            + LinkTopics.some(mirrors.names()) + " will take writes here instead of being copied.",
-                    session.what());
             try (LiftedThrottle throttle = new LiftedThrottle(session, chosen.link(), out);
                     Progress shown = progress.start(progress.mode(out), promotion::line)) {
                 shown.onInterrupt(() -> {

@@ -116,11 +116,13 @@ final class MirrorReset implements Callable<Integer> {
                     .note(
                             "warning: the source has no topic ids; if it has created the topic anew, delete the groups' offsets in it here");
         }
+        if (!dryRun.isAsked()) {
+            files.requireWritable(session, tails);
+        }
+        confirm(session, tails, restarts.keySet(), groups);
         if (dryRun.isAsked()) {
             return print(files.count(session, topic, tails), restarts.keySet(), groups);
         }
-        files.requireWritable(session, tails);
-        confirm(session, tails, restarts.keySet(), groups);
         List<Tail> saved = save(session, topic, tails, chosen);
         if (isAnew) {
             // First, because only the old id shows a repeated command that they are stale.

@@ -68,7 +68,7 @@ final class MirrorResume implements Callable<Integer> {
         boolean isPaused = session.link(name).isPaused();
         boolean unpauses = isPaused && named.isEmpty();
         List<String> topics = topics(session);
-        if (acceptsMissedTombstones && !dryRun.isAsked()) {
+        if (acceptsMissedTombstones) {
             confirmation.require(
                     "Keys that the source has deleted may stay here for good, and aborted records may count as committed.",
                     session.what());

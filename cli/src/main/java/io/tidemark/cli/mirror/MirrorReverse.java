@@ -116,13 +116,15 @@ final class MirrorReverse implements Callable<Integer> {
                     "the other cluster has taken over none of this cluster's topics",
                     "run it at the old cluster, with a source file that names the new one; name a topic to learn more");
         }
-        if (!named.isEmpty() && !plan.done().isEmpty() && !dryRun.isAsked()) {
+        if (!named.isEmpty() && !plan.done().isEmpty()) {
             confirmation.require(
                     name,
                     LinkTopics.some(plan.done())
                             + " already are mirrors. The groups' offsets in them will be deleted again, also of groups that have moved here.",
                     session.what());
-            StaleOffsets.forget(session, name, plan.done(), output.output());
+            if (!dryRun.isAsked()) {
+                StaleOffsets.forget(session, name, plan.done(), output.output());
+            }
         }
         if (topics.isEmpty()) {
             if (!dryRun.isAsked()) {
@@ -151,12 +153,10 @@ final class MirrorReverse implements Callable<Integer> {
                 tails.values().stream().flatMap(List::stream).toList());
         StaleOffsets offsets = StaleOffsets.of(session, topics);
         List<Tail> all = new ArrayList<>();
-        if (dryRun.isAsked()) {
-            tails.forEach((topic, each) -> all.addAll(files.count(session, topic(metadata, topic), each)));
-            return print(plan, all, offsets.byGroup().keySet());
-        }
         tails.values().forEach(all::addAll);
-        files.requireWritable(session, all);
+        if (!dryRun.isAsked()) {
+            files.requireWritable(session, all);
+        }
         confirmation.require(
                 name,
                 List.of(
@@ -168,6 +168,11 @@ final class MirrorReverse implements Callable<Integer> {
                                         ? ""
                                         : " Compacted topics are emptied, and copied again.")),
                 session.what());
+        if (dryRun.isAsked()) {
+            List<Tail> counted = new ArrayList<>();
+            tails.forEach((topic, each) -> counted.addAll(files.count(session, topic(metadata, topic), each)));
+            return print(plan, counted, offsets.byGroup().keySet());
+        }
         creation.ifPresent(change -> session.answer(session.admin().alterMirror(change, Wire.Effect.APPLIED)));
         return apply(session, metadata, plan);
     }

@@ -101,7 +101,7 @@ final class PartitionElect implements Callable<Integer> {
 
     private List<ElectionResult> elect(Admin admin) {
         List<TopicPartition> partitions = partitions(admin);
-        if (type == ElectionType.PREFERRED || dryRun.isAsked()) {
+        if (type == ElectionType.PREFERRED) {
             return ask(admin, partitions, dryRun.effect());
         }
         List<ElectionResult> plan = ask(admin, partitions, Wire.Effect.SAID);
@@ -116,6 +116,9 @@ final class PartitionElect implements Callable<Integer> {
                         + offline.stream().map(PartitionName::of).toList()
                         + " that exist only on unavailable brokers will be lost.",
                 "no leader was elected");
+        if (dryRun.isAsked()) {
+            return plan;
+        }
         SortedMap<TopicPartition, ElectionResult> results = new TreeMap<>();
         plan.forEach(each -> results.put(each.partition(), each));
         ask(admin, offline, Wire.Effect.APPLIED).forEach(each -> results.put(each.partition(), each));

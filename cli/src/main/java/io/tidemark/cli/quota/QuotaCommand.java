@@ -190,12 +190,10 @@ public final class QuotaCommand {
                     keys.isEmpty()
                             ? EnumSet.allOf(QuotaKey.class)
                             : keys.stream().map(QuotaKey::parse).collect(Collectors.toSet())));
-            if (!edit.dryRun.isAsked()) {
-                confirmation.require(
-                        "This deletes " + (keys.isEmpty() ? "all quotas" : String.join(", ", keys)) + " of "
-                                + change.entity() + ", which also affects connected clients.",
-                        "no quota was deleted");
-            }
+            confirmation.require(
+                    "This deletes " + (keys.isEmpty() ? "all quotas" : String.join(", ", keys)) + " of "
+                            + change.entity() + ", which also affects connected clients.",
+                    "no quota was deleted");
             return edit.apply(change) ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }

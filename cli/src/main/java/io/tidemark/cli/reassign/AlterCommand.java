@@ -167,12 +167,10 @@ abstract class AlterCommand extends SessionCommand {
             return alter(session, status, new ReassignmentAction.CancelMove(partition), confirmed(id));
         }
 
-        /** Asks the person, unless this is a dry run; answers the effect. */
+        /** Asks the person, and returns the effect. */
         private String confirmed(String partitions) {
             String effect = partitions + " will revert to the original replicas, and partial copies will be deleted";
-            if (!dryRun.isAsked()) {
-                confirmation.require(effect + ".", "nothing was cancelled");
-            }
+            confirmation.require(effect + ".", "nothing was cancelled");
             return effect;
         }
     }

@@ -215,7 +215,7 @@ public abstract class DecommissionCommand extends SessionCommand {
         @Override
         int run(Session session) {
             Optional<String> active = active(session).map(ReassignmentStatus::id);
-            if (active.isPresent() && !dryRun.isAsked()) {
+            if (active.isPresent()) {
                 confirmation.require(
                         "Reassignment " + active.get() + " will be cancelled, and its partial copies deleted.",
                         "nothing was changed");

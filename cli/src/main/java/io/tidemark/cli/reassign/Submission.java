@@ -89,8 +89,8 @@ final class Submission {
         if (!force && !moves.isEmpty()) {
             session.requireEnough(throttle.bytesPerSecond(), moves, batchSize, movesPerBroker);
         }
+        confirmation.require(effect + ": " + report(check, layout).cost() + when + ".", "nothing was changed");
         if (!dryRun.isAsked()) {
-            confirmation.require(effect + ": " + report(check, layout).cost() + when + ".", "nothing was changed");
             return true;
         }
         if (!moves.isEmpty()) {

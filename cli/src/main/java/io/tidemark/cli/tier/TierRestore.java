@@ -112,6 +112,12 @@ final class TierRestore implements Callable<Integer> {
         Output out = output.output();
         TopicId id = chosen.orElseGet(() -> session.find(name, chosen).id());
         RestoreReport plan = send(session, id, Wire.Effect.VALIDATE_ONLY);
+        if (plan.result().changed()) {
+            if (!dryRun.isAsked()) {
+                plan.plan().forEach(out::progress);
+            }
+            confirmation.require(name, "Topic " + name + " will be restored.", "topic " + name + " was not restored");
+        }
         if (dryRun.isAsked() || !plan.result().changed()) {
             plan.print(out, false);
             if (!dryRun.isAsked()) {
@@ -119,8 +125,6 @@ final class TierRestore implements Callable<Integer> {
             }
             return ExitCode.OK;
         }
-        plan.plan().forEach(out::progress);
-        confirmation.require(name, "Topic " + name + " will be restored.", "topic " + name + " was not restored");
         // The source may have uploaded more while a person thought.
         RestoreReport done = send(session, id, Wire.Effect.APPLIED);
         out.progress("waiting for the partitions to open their tiers");

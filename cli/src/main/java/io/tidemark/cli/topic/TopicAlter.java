@@ -94,10 +94,8 @@ final class TopicAlter implements Callable<Integer> {
                 .ifPresent(output.output()::note);
         Function<Wire.Effect, SortedMap<String, String>> alter = effect -> cluster.answer(
                 what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, effect)));
-        if (!dryRun.isAsked()) {
-            ConfigConfirmation.ofTopic(cluster, admin, name)
-                    .require(confirmation, set, unset, alter.apply(Wire.Effect.SAID));
-        }
-        return alter.apply(dryRun.effect());
+        SortedMap<String, String> checked = alter.apply(Wire.Effect.SAID);
+        ConfigConfirmation.ofTopic(cluster, admin, name).require(confirmation, set, unset, checked);
+        return dryRun.isAsked() ? checked : alter.apply(Wire.Effect.APPLIED);
     }
 }

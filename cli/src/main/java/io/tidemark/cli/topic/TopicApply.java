@@ -64,11 +64,11 @@ final class TopicApply extends TopicsFileCommand {
             plan.steps().forEach(step -> validate(admin, step));
             plan.steps().forEach(this::warnWithoutSpareReplica);
             boolean risky = warnOfRisks(admin, plan.steps());
+            confirm(admin, plan.steps(), risky);
             if (dryRun.isAsked()) {
                 report(plan, 0, "the plan is valid and would be applied; " + UNCHANGED);
                 return ExitCode.OK;
             }
-            confirm(admin, plan.steps(), risky);
         } catch (CommandFailure e) {
             report(plan, 0, UNCHANGED);
             throw e;

@@ -122,10 +122,8 @@ public final class TopicCommand {
         public Integer call() {
             String what = "cannot delete topic " + name;
             String id = new TopicLookup(cluster, what).find(name).topicId();
-            if (!dryRun.isAsked()) {
-                confirmation.require(
-                        name, "All records of " + name + " will be deleted.", "topic " + name + " was not deleted");
-            }
+            confirmation.require(
+                    name, "All records of " + name + " will be deleted.", "topic " + name + " was not deleted");
             cluster.ask(what, admin -> admin.deleteTopic(name, id, dryRun.effect()));
             JsonObject json = new JsonObject();
             json.addProperty("name", name);

@@ -102,13 +102,11 @@ final class TopicTrim implements Callable<Integer> {
             plan.add(new Start(
                     each, position == null ? place.offset() : cluster.answer(what, admin.listOffset(each, position))));
         }
-        if (!dryRun.isAsked()) {
-            List<String> question = plan.stream()
-                    .map(start -> "Records before " + start.offset() + " of " + PartitionName.of(start.partition())
-                            + " will be deleted.")
-                    .toList();
-            confirmation.require(name, question, "records of " + where + " were not deleted");
-        }
+        List<String> question = plan.stream()
+                .map(start -> "Records before " + start.offset() + " of " + PartitionName.of(start.partition())
+                        + " will be deleted.")
+                .toList();
+        confirmation.require(name, question, "records of " + where + " were not deleted");
         List<Start> done = new ArrayList<>();
         try {
             plan.forEach(start -> done.add(new Start(start.partition(), carryOut(admin, topic, start))));

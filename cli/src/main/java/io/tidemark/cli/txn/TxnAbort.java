@@ -106,10 +106,8 @@ final class TxnAbort extends TxnSubcommand {
                             ? "it ends once all its partitions accept writes; check tidemark cluster health"
                             : "tidemark txn list --state open shows the open transactions");
         }
-        if (!dryRun.isAsked()) {
-            confirmation.require(
-                    named, "This aborts the ongoing transaction of " + named + " and fences its producer.", NOT_DONE);
-        }
+        confirmation.require(
+                named, "This aborts the ongoing transaction of " + named + " and fences its producer.", NOT_DONE);
         TxnDescription before = cluster.answer(what, admin.transactions().abort(named, dryRun.effect()));
         report(
                 TxnFormat.json(before, new SystemClock().wallMs()),
@@ -123,12 +121,10 @@ final class TxnAbort extends TxnSubcommand {
 
     private void deleteUnreadable(Admin admin, String what, String named) {
         String subject = "the record of " + named + ", which cannot be decoded";
-        if (!dryRun.isAsked()) {
-            confirmation.require(
-                    named,
-                    "This deletes " + subject + ". If it has an open transaction, abort that by partition afterwards.",
-                    NOT_DONE);
-        }
+        confirmation.require(
+                named,
+                "This deletes " + subject + ". If it has an open transaction, abort that by partition afterwards.",
+                NOT_DONE);
         TxnDescription before = cluster.answer(what, admin.transactions().abort(named, dryRun.effect()));
         JsonObject json = TxnFormat.json(before, new SystemClock().wallMs());
         json.addProperty("changed", !dryRun.isAsked());
@@ -150,9 +146,9 @@ final class TxnAbort extends TxnSubcommand {
             requireHanging(
                     what, producer, cluster.answer(what, admin.transactions().list()));
         }
+        confirmation.require(
+                name, "This aborts " + subject + ", even if it is committed in other partitions.", NOT_DONE);
         if (!dryRun.isAsked()) {
-            confirmation.require(
-                    name, "This aborts " + subject + ", even if it is committed in other partitions.", NOT_DONE);
             cluster.answer(what, admin.transactions().abortHanging(named, offset));
         }
         report(TxnFormat.json(named, producer), subject);

@@ -194,10 +194,8 @@ public final class UserCommand {
         @Override
         public Integer call() {
             Principal user = edit.user();
-            if (!edit.dryRun.isAsked()) {
-                confirmation.require(
-                        "User " + user + " will no longer be able to connect.", "the user was not deleted");
-            }
+            confirmation.require(
+                    "User " + user + " will no longer be able to connect.", "the user was not deleted");
             return edit.apply(UserChange.Kind.DELETE, user, List.of(), "Deleted", "Would delete");
         }
     }

@@ -98,19 +98,22 @@ abstract class CommandsIT {
         patiently().untilAsserted(() -> assertThat(ok(command)).isEqualTo(expected));
     }
 
-    /** Neither without a terminal, nor when it is declined, nor in a dry run. */
+    /** Neither without a terminal, nor when it is declined, nor in a dry run, which has the warnings of the prompt. */
     final void assertChangesNothingUnlessConfirmed(String command, Supplier<String> state) {
         String before = state.get();
 
         Result piped = run(command, "", "y\n");
         assertThat(piped.code()).as("without a terminal: %s", piped).isEqualTo(4);
         assertThat(piped.err()).contains("not confirmed");
+        Result dryRun = run(command + " --dry-run");
+        assertThat(dryRun.code()).as("%s", dryRun).isZero();
         for (String typed : List.of("n\n", "\n")) {
             Result declined = run(command, "012", typed);
             assertThat(declined.code()).as("%s", declined).isEqualTo(4);
             assertThat(declined.err()).containsIgnoringCase("continue");
+            String question = declined.err().split(" Continue\\? | Type .* to continue: ", -1)[0];
+            assertThat(dryRun.err()).contains("warning: " + question.substring(question.lastIndexOf('\n') + 1));
         }
-        ok(command + " --dry-run");
 
         assertThat(state.get()).isEqualTo(before);
     }
