@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only way by which the console changes a cluster. A form leads to a page with the dry run and the command line. That page's button runs
- * the command, once. Thread-safe.
+ * the command, once, and needs the name that the command would ask for. Thread-safe.
  */
 public final class Changes {
     static final int MAX_KEPT = 32;
@@ -44,6 +44,7 @@ public final class Changes {
 
     private final class Proposal {
         private final Change change;
+        private final Prompts prompts;
         private final Invocation confirmed;
         private final Printed dryRun;
         private final long atMs = clock.wallMs();
@@ -52,8 +53,10 @@ public final class Changes {
 
         Proposal(Change change) {
             this.change = change;
-            this.confirmed = commands.confirmed(change.command());
-            this.dryRun = Printed.of(commands.run(change.command().flag("--dry-run")));
+            CommandRunner.Result ended = commands.run(change.command().flag("--dry-run"));
+            this.prompts = new Prompts(ended.questions());
+            this.confirmed = prompts.answer(change.command());
+            this.dryRun = Printed.of(ended.exitCode(), prompts.omitFrom(ended.lines()));
         }
 
         boolean isOpen() {
@@ -81,19 +84,33 @@ public final class Changes {
             String line,
             Printed dryRun,
             @Nullable Printed result,
-            @Nullable Link apply) {}
+            @Nullable Form apply) {}
+
+    /** @param isRepeated whether the command has asked for more than an earlier dry run showed */
+    private record Form(
+            Link action, List<String> warnings, boolean needsName, String name, boolean isMistyped, boolean isRepeated) {
+        static Form of(Request request, Prompts prompts) {
+            return new Form(
+                    link(request.number("id", 0)),
+                    prompts.lines(),
+                    prompts.name().isPresent(),
+                    prompts.name().orElse(""),
+                    request.flag("mistyped"),
+                    request.flag("repeated"));
+        }
+    }
 
     /** How a command ended. Of a long output it keeps the start, and the end, which has the sum and the errors. */
     private record Printed(int exitCode, List<String> lines) {
-        static Printed of(CommandRunner.Result result) {
-            List<String> lines = new ArrayList<>(result.lines());
+        static Printed of(int exitCode, List<String> all) {
+            List<String> lines = new ArrayList<>(all);
             if (lines.size() > MAX_LINES) {
                 List<String> middle = lines.subList(MAX_LINES - LAST_LINES, lines.size() - LAST_LINES);
                 String gap = "… " + Figures.count(middle.size(), "more line") + " …";
                 middle.clear();
                 middle.add(gap);
             }
-            return new Printed(result.exitCode(), List.copyOf(lines));
+            return new Printed(exitCode, List.copyOf(lines));
         }
 
         boolean isOk() {
@@ -126,15 +143,19 @@ public final class Changes {
     public void offer(String path, Function<Request, Change> form, Function<Request, Optional<Link>> correction) {
         routes.post(path, request -> {
             requireAllowed();
-            Optional<Link> back = correction.apply(request);
-            if (back.isPresent()) {
-                return back.get();
-            }
-            long id = lastId.incrementAndGet();
-            proposals.put(id, new Proposal(form.apply(request)));
-            proposals.headMap(id - MAX_KEPT, true).clear();
-            return Link.to(PATH).with("id", id);
+            return correction.apply(request).orElseGet(() -> propose(form.apply(request)));
         });
+    }
+
+    private Link propose(Change change) {
+        long id = lastId.incrementAndGet();
+        proposals.put(id, new Proposal(change));
+        proposals.headMap(id - MAX_KEPT, true).clear();
+        return link(id);
+    }
+
+    private static Link link(long id) {
+        return Link.to(PATH).with("id", id);
     }
 
     private Page show(Request request) {
@@ -145,7 +166,7 @@ public final class Changes {
                 commands.line(proposal.confirmed),
                 proposal.dryRun,
                 proposal.result,
-                proposal.isOpen() ? request.link() : null);
+                proposal.isOpen() ? Form.of(request, proposal.prompts) : null);
         return Page.of(proposal.change.section(), proposal.change.title(), "change", view);
     }
 
@@ -153,11 +174,19 @@ public final class Changes {
     private Link apply(Request request) {
         requireAllowed();
         Proposal proposal = find(request);
-        if (proposal.isOpen() && !proposal.isStarted.getAndSet(true)) {
-            proposal.result = Printed.of(commands.run(proposal.confirmed));
-            onChange.run();
+        Link page = link(request.number("id", 0));
+        if (!proposal.prompts.areAnsweredBy(request.text("confirm"))) {
+            return page.with("mistyped", "on");
         }
-        return request.link();
+        if (proposal.isOpen() && !proposal.isStarted.getAndSet(true)) {
+            CommandRunner.Result ended = commands.run(proposal.confirmed);
+            proposal.result = Printed.of(ended.exitCode(), ended.lines());
+            onChange.run();
+            if (ended.exitCode() == ExitCode.REFUSED && !proposal.prompts.cover(new Prompts(ended.questions()))) {
+                return propose(proposal.change).with("repeated", "on");
+            }
+        }
+        return page;
     }
 
     private Proposal find(Request request) {

@@ -1,6 +1,7 @@
 package io.tidemark.cli.console.change;
 
 import io.tidemark.cli.support.CommandLines;
+import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -8,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs commands of the command line in this process, on the console's cluster, so that their logic and their checks exist once. */
 public final class CommandRunner {
     private final CommandLines commandLines;
     private final Supplier<Map<String, String>> connection;
 
-    /** How a command ended, and what it printed. */
-    public record Result(int exitCode, String out, String err) {
+    /** How a command ended, what it printed, and what it wanted confirmed. */
+    public record Result(int exitCode, String out, String err, List<Confirmation.Question> questions) {
         public boolean isOk() {
             return exitCode == ExitCode.OK;
         }
@@ -36,12 +38,12 @@ public final class CommandRunner {
     public Result run(Invocation invocation) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = commandLines
-                .create(invocation.command().get(0))
-                .setOut(new PrintWriter(out))
+        CommandLine root = commandLines.create(invocation.command().get(0));
+        int exitCode = root.setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(connected(invocation).words().toArray(String[]::new));
-        return new Result(exitCode, out.toString(), err.toString());
+        return new Result(
+                exitCode, out.toString(), err.toString(), Confirmation.questionsOf(commandOf(root, invocation)));
     }
 
     /** What {@link #run} runs, for a shell. */
@@ -54,13 +56,12 @@ public final class CommandRunner {
         return Invocation.joined(connected(Invocation.of()).words());
     }
 
-    /** Answers the command's prompt, if it has one. */
-    Invocation confirmed(Invocation invocation) {
-        CommandLine command = commandLines.create(invocation.command().get(0));
+    private static CommandSpec commandOf(CommandLine root, Invocation invocation) {
+        CommandLine command = root;
         for (String name : invocation.command()) {
             command = command.getCommandSpec().subcommands().getOrDefault(name, command);
         }
-        return command.getCommandSpec().findOption("--yes") == null ? invocation : invocation.flag("--yes");
+        return command.getCommandSpec();
     }
 
     private Invocation connected(Invocation invocation) {

@@ -11,6 +11,7 @@ import io.tidemark.cli.console.web.Routes;
 import io.tidemark.cli.console.web.Section;
 import io.tidemark.cli.console.web.Templates;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
@@ -21,9 +22,11 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,6 +37,19 @@ final class ChangesTest {
     private final Routes routes = new Routes();
     private final List<String> events = new ArrayList<>();
     private Runnable whileRunning = () -> {};
+    private Prompt prompt = Prompt.YES;
+
+    enum Prompt {
+        NONE,
+        YES,
+        NAME
+    }
+
+    /** Some commands have their confirmation in a mixin. */
+    private static final class Shared {
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+    }
 
     /** Prints its name, fails for the name "bad", and tells how it was run. */
     @Command(name = "make")
@@ -47,15 +63,20 @@ final class ChangesTest {
         @Option(names = "--dry-run")
         private boolean isDryRun;
 
-        @Option(names = "--yes")
-        private boolean yes;
+        @Mixin
+        private Shared shared = new Shared();
 
         @Option(names = "--bootstrap", required = true)
         private String bootstrap;
 
         @Override
         public Integer call() {
-            events.add((isDryRun ? "dry run" : "run") + (yes ? " confirmed" : "") + " at " + bootstrap);
+            switch (prompt) {
+                case YES -> shared.confirmation.require("It costs <much>.", "not made");
+                case NAME -> shared.confirmation.require(name, "Records are lost.", "not made");
+                case NONE -> {}
+            }
+            events.add((isDryRun ? "dry run" : "run") + " at " + bootstrap);
             whileRunning.run();
             spec.commandLine().getOut().println(name);
             spec.commandLine().getErr().println("a warning");
@@ -111,7 +132,7 @@ final class ChangesTest {
 
         assertThat(page(1))
                 .contains("Nothing is changed yet", "&lt;b&gt;\na warning", "id=\"apply\"")
-                .contains("tidemark make &#39;&lt;b&gt;&#39; --yes --bootstrap=b:1");
+                .contains("tidemark make &#39;&lt;b&gt;&#39; --yes --confirm-name= --bootstrap=b:1");
         assertThat(events).containsExactly("dry run at b:1");
     }
 
@@ -128,7 +149,7 @@ final class ChangesTest {
         post("change", "id=1");
         post("change", "id=1");
 
-        assertThat(events).containsExactly("dry run at b:1", "run confirmed at b:1", "refresh");
+        assertThat(events).containsExactly("dry run at b:1", "run at b:1", "refresh");
         assertThat(meanwhile).singleElement().asString().contains("Running").doesNotContain("id=\"apply\"");
         assertThat(page(1)).contains("Done", "./then").doesNotContain("id=\"apply\"");
     }
@@ -174,5 +195,60 @@ final class ChangesTest {
         post("make", "name=first" + "%0Aline".repeat(Changes.MAX_LINES + 8));
 
         assertThat(page(1)).containsSubsequence("first\n", "… 10 more lines …\n", "a warning\n");
+    }
+
+    @Test
+    void shouldShowTheWarningOnceAndAskForNoNameIfYesIsEnough() {
+        start(true);
+        post("make", "name=a");
+
+        assertThat(page(1)).containsOnlyOnce("It costs &lt;much&gt;.").doesNotContain("name=\"confirm\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders, orders", "--yes, --yes", "@a, @a", "+a+, a", "a%1B%E2%80%8B, a%5Cu001b%5Cu200b"})
+    void shouldApplyOnlyWithTheNameThatTheCommandAsksFor(String name, String typed) {
+        prompt = Prompt.NAME;
+        start(true);
+        post("make", "name=" + name);
+        assertThat(page(1)).contains("Records are lost.", "name=\"confirm\"");
+
+        for (String wrong : List.of("", "&confirm=", "&confirm=ORDERS", "&confirm=yes")) {
+            assertThat(post("change", "id=1" + wrong).headers()).containsValue("./change?id=1&mistyped=on");
+        }
+        assertThat(events).containsExactly("dry run at b:1");
+
+        post("change", "id=1&confirm=" + typed);
+        assertThat(events).containsExactly("dry run at b:1", "run at b:1", "refresh");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, YES", "NONE, NAME", "YES, NAME"})
+    void shouldAskAgainIfTheCommandNeedsMoreThanItsDryRun(Prompt first, Prompt later) {
+        prompt = first;
+        start(true);
+        post("make", "name=a");
+        prompt = later;
+
+        assertThat(post("change", "id=1&confirm=a").headers()).containsValue("./change?id=2&repeated=on");
+
+        assertThat(events).doesNotContain("run at b:1");
+        assertThat(page(2)).contains("id=\"warnings\"");
+        post("change", "id=2&confirm=a");
+        assertThat(events).containsOnlyOnce("run at b:1");
+    }
+
+    @Test
+    void shouldNotTakeNoAnswerForTheEmptyName() {
+        prompt = Prompt.NONE;
+        start(true);
+        post("make", "name=");
+        prompt = Prompt.NAME;
+
+        post("change", "id=1");
+
+        assertThat(events).doesNotContain("run at b:1");
+        post("change", "id=2");
+        assertThat(events).contains("run at b:1");
     }
 }
