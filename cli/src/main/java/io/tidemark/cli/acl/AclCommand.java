@@ -60,10 +60,7 @@ public final class AclCommand {
         @Override
         public Integer call() {
             List<Acl> acls = policy(cluster, output.output()).acls().stream()
-                    .filter(acl -> principal == null
-                            || (acl.principalType().equals(Acl.USER)
-                                    && List.of(AccessOptions.name(principal), Acl.ANY)
-                                            .contains(acl.principal())))
+                    .filter(acl -> principal == null || appliesTo(acl, principal))
                     .toList();
             output.output().list(LISTING, acls);
             return ExitCode.OK;
@@ -221,6 +218,12 @@ public final class AclCommand {
             output.note("ACLs are not enforced: the responding broker has acl.enable=false");
         }
         return policy;
+    }
+
+    /** Whether the entry names this principal, or all. */
+    public static boolean appliesTo(Acl acl, String principal) {
+        return acl.principalType().equals(Acl.USER)
+                && List.of(AccessOptions.name(principal), Acl.ANY).contains(acl.principal());
     }
 
     /** An ACL as lists and exports show it. */

@@ -37,6 +37,13 @@ import picocli.CommandLine.Parameters;
 public final class UserCommand {
     private UserCommand() {}
 
+    /** Each with its iterations. */
+    public static String mechanisms(User user) {
+        return user.iterations().entrySet().stream()
+                .map(each -> each.getKey().saslName() + " (" + each.getValue() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
     @Command(
             name = "list",
             description = "List the users and their mechanisms.",
@@ -46,11 +53,7 @@ public final class UserCommand {
         private static final Listing<User> LISTING = Listing.<User>of(
                         Show::json, user -> user.name().name())
                 .text("USER", user -> user.name().name())
-                .text(
-                        "MECHANISMS (ITERATIONS)",
-                        user -> user.iterations().entrySet().stream()
-                                .map(each -> each.getKey().saslName() + " (" + each.getValue() + ")")
-                                .collect(Collectors.joining(", ")));
+                .text("MECHANISMS (ITERATIONS)", UserCommand::mechanisms);
 
         @Mixin
         private ClusterOptions cluster = new ClusterOptions();

@@ -24,6 +24,7 @@ public final class GroupPages {
         context.routes().get(Section.GROUPS.path(), pages::all);
         context.routes().get("group", pages::one);
         context.changes().offer(SeekForm.PATH, SeekForm::change, SeekForm::correction);
+        context.changes().offer(DeleteForm.PATH, DeleteForm::change);
     }
 
     private Page all(Request request) {

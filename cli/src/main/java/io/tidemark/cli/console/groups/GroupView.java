@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The model of the template {@code group}. Pure.
  *
  * @param seek null if changes are not allowed
+ * @param deletion null if changes are not allowed
  * @param queue null unless the group is a queue
  */
 record GroupView(
@@ -37,6 +38,7 @@ record GroupView(
         Pager memberPager,
         Columns.Table<Partition> table,
         @Nullable SeekForm seek,
+        @Nullable DeleteForm deletion,
         @Nullable Counts queue) {
     static final int MEMBERS_PER_PAGE = 20;
 
@@ -113,6 +115,7 @@ record GroupView(
                 memberPager,
                 columns.table(request, group.partitions(), row -> partition(row, largest)),
                 allowsChanges ? SeekForm.of(request, group) : null,
+                allowsChanges ? DeleteForm.of(group) : null,
                 description.isQueue() ? Counts.of(total) : null);
     }
 

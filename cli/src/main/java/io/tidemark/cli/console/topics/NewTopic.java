@@ -24,12 +24,19 @@ record NewTopic(Map<String, FieldValue> form, boolean allowsChanges) {
                 .argument(name)
                 .optionIfGiven("--partitions", request.text("partitions"))
                 .optionIfGiven("--replication-factor", request.text("replication"));
-        for (String line : request.text("settings").lines().toList()) {
+        command = withSettings(command, request.text("settings"));
+        return new Change(Section.TOPICS, "Create topic " + name, command, request.link(), Section.topic(name));
+    }
+
+    /** @param settings one KEY=VALUE on each line */
+    static Invocation withSettings(Invocation bare, String settings) {
+        Invocation command = bare;
+        for (String line : settings.lines().toList()) {
             command = command.optionIfGiven(
                     "--config",
                     Arrays.stream(line.split("=", 2)).map(String::strip).collect(Collectors.joining("=")));
         }
-        return new Change(Section.TOPICS, "Create topic " + name, command, request.link(), Section.topic(name));
+        return command;
     }
 
     Link action() {

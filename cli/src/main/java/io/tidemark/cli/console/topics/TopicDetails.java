@@ -4,11 +4,25 @@ import io.tidemark.cli.console.view.Chart;
 import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Section;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The page of one topic. */
-record TopicDetails(TopicSummary summary, List<Chart> charts, TopicSettings settings, PartitionMap map) {
+/**
+ * The page of one topic.
+ *
+ * @param actions null if changes are not allowed
+ */
+record TopicDetails(
+        TopicSummary summary,
+        List<Chart> charts,
+        TopicSettings settings,
+        PartitionMap map,
+        @Nullable TopicActions actions) {
     Link records() {
         return Section.records(summary.name());
+    }
+
+    Link readers() {
+        return Section.readers(summary.name());
     }
 
     Link groups() {

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The pages of topics: the list, one topic, and the form for a new one. */
+/** The pages of topics: the list, one topic, and their forms. */
 public final class TopicPages {
     private static final Duration SETTINGS_PERIOD = Duration.ofSeconds(5);
     private static final Storage NO_STORAGE = Storage.of(new TreeMap<>(), 0);
@@ -50,6 +50,10 @@ public final class TopicPages {
         context.routes().get(Section.topic("").path(), pages::topic);
         context.routes().get(NewTopic.PATH, pages::newTopic);
         context.changes().offer(NewTopic.PATH, NewTopic::change);
+        context.routes().get(SettingsForm.PATH, pages::editSettings);
+        context.changes().offer(SettingsForm.PATH, SettingsForm::change, SettingsForm::correction);
+        context.changes().offer(TopicActions.GROW_PATH, TopicActions::growth);
+        context.changes().offer(TopicActions.DELETE_PATH, TopicActions::deletion);
     }
 
     private Page list(Request request) {
@@ -88,8 +92,27 @@ public final class TopicPages {
                 TopicSummary.of(topic, held),
                 storage.isRefused() ? List.of() : charts(name),
                 TopicSettings.of(topic.configs(), entries.find().orElse(List.of())),
-                PartitionMap.of(request, facts));
+                PartitionMap.of(request, facts),
+                changes.areAllowed() ? TopicActions.of(request, topic) : null);
         return Page.of(Section.TOPICS, name, "topic", view, metadata, storage, entries);
+    }
+
+    private Page editSettings(Request request) {
+        String name = request.required("name");
+        Sample<Metadata> metadata = watch.metadata();
+        Metadata.Topic topic =
+                metadata.find().map(cluster -> cluster.topics().get(name)).orElse(null);
+        if (topic == null || !changes.areAllowed()) {
+            // That page gives the reason.
+            return topic(request);
+        }
+        String title = "Settings of " + name;
+        Sample<List<ConfigEntry>> entries = settings.get(name);
+        if (entries.value() == null && entries.failure() == null) {
+            return Page.withoutData(Section.TOPICS, title, entries);
+        }
+        SettingsForm form = SettingsForm.of(request, topic.configs(), entries.find().orElse(List.of()));
+        return Page.of(Section.TOPICS, title, "topic-edit", form, metadata, entries);
     }
 
     private List<Chart> charts(String name) {

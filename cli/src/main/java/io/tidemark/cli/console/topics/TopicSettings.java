@@ -40,7 +40,7 @@ record TopicSettings(List<Row> changed, List<Row> all) {
                 entries.stream().map(TopicSettings::row).toList());
     }
 
-    private static Row row(ConfigEntry entry) {
+    static Row row(ConfigEntry entry) {
         List<Value> values = entry.values().entrySet().stream()
                 .map(each -> value(entry.key(), each))
                 .toList();

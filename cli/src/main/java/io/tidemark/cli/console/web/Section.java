@@ -8,6 +8,7 @@ public enum Section {
     GROUPS("Groups", "groups"),
     TRANSACTIONS("Transactions", "transactions"),
     CLIENTS("Clients", "clients"),
+    ACCESS("Access", "acls"),
     MOVES("Moves", "moves"),
     AUTOPILOT("Autopilot", "autopilot"),
     MIRRORS("Mirrors", "mirrors");
@@ -36,6 +37,11 @@ public enum Section {
     /** The page of one topic. */
     public static Link topic(String name) {
         return Link.to("topic").with("name", name);
+    }
+
+    /** Who may read a topic. */
+    public static Link readers(String topic) {
+        return Link.to("readers").with("topic", topic);
     }
 
     /** The page of one group. */

@@ -37,7 +37,8 @@ final class TopicDetailsTest {
                         TopicSettings.of(topic.configs(), entries),
                         PartitionMap.of(
                                 get("topic", "name=orders"),
-                                new PartitionMap.Facts(topic, brokers(3), Set.of(), NO_STORAGE))));
+                                new PartitionMap.Facts(topic, brokers(3), Set.of(), NO_STORAGE)),
+                        null));
     }
 
     private static String meaning(String key, String value) {

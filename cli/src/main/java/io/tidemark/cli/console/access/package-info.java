@@ -1,0 +1,2 @@
+/** The pages of ACLs and users, and of who may read a topic. */
+package io.tidemark.cli.console.access;
