@@ -13,6 +13,7 @@ import io.tidemark.cli.console.web.Templates;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Failures;
 import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,9 @@ final class ChangesTest {
 
     private void start(boolean areAllowed) {
         CommandRunner commands = new CommandRunner(
-                word -> new CommandLine(CommandSpec.create()).addSubcommand(new Make()),
+                word -> new CommandLine(CommandSpec.create())
+                        .addSubcommand(new Make())
+                        .setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command)),
                 () -> Map.of("--bootstrap", "b:1"));
         new Changes(areAllowed, commands, clock, routes, () -> events.add("refresh"))
                 .offer(
