@@ -1,0 +1,78 @@
+package io.tidemark.cli.serde;
+
+import io.tidemark.cli.schema.Schema;
+import io.tidemark.cli.schema.SchemaException;
+import io.tidemark.cli.schema.protobuf.ProtoFile;
+import java.util.Collections;
+import java.util.List;
+
+/** The types of a parsed schema that a key or value can have: one, or the messages of a Protobuf file. */
+sealed interface Types {
+    SchemaKind kind();
+
+    /** The type of the frame's payload. Reads the frame's message indexes, if it must have some. */
+    Schema of(Frame frame) throws SchemaException;
+
+    /** @param message empty if the user has named none */
+    Choice choose(String message, Part part) throws SchemaException;
+
+    /**
+     * @param bare for bytes without a frame
+     * @param framed for a frame's payload
+     * @param indexes for {@link Frame#prefix}
+     */
+    record Choice(Schema bare, Schema framed, List<Integer> indexes) {}
+
+    /** Avro or JSON Schema. */
+    record One(SchemaKind kind, Schema bare, Schema framed) implements Types {
+        One(SchemaKind kind, Schema schema) {
+            this(kind, schema, schema);
+        }
+
+        @Override
+        public Schema of(Frame frame) {
+            return framed;
+        }
+
+        @Override
+        public Choice choose(String message, Part part) throws SchemaException {
+            if (!message.isEmpty()) {
+                throw new SchemaException(part.option("message") + " is only for Protobuf");
+            }
+            return new Choice(bare, framed, List.of());
+        }
+    }
+
+    /** Protobuf. */
+    record Messages(ProtoFile file) implements Types {
+        @Override
+        public SchemaKind kind() {
+            return SchemaKind.PROTOBUF;
+        }
+
+        @Override
+        public Schema of(Frame frame) throws SchemaException {
+            return file.message(frame.readIndexes());
+        }
+
+        @Override
+        public Choice choose(String message, Part part) throws SchemaException {
+            String name = message.isEmpty() ? onlyMessage(part) : message;
+            Schema schema = file.message(name);
+            return new Choice(schema, schema, file.indexesOf(name));
+        }
+
+        /** The bytes of one message often decode as another, so the first of several is no safe default. */
+        private String onlyMessage(Part part) throws SchemaException {
+            List<String> names = file.messageNames();
+            if (names.isEmpty()) {
+                throw new SchemaException("the schema has no message");
+            }
+            String outer = Collections.min(names);
+            if (!names.stream().allMatch(name -> name.equals(outer) || name.startsWith(outer + "."))) {
+                throw new SchemaException(part.option("message") + " must name one of " + String.join(", ", names));
+            }
+            return outer;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.cli.serde;
+
+import com.google.gson.JsonElement;
+import io.tidemark.cli.schema.Schema;
+import io.tidemark.cli.schema.SchemaException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/** An Avro schema that is only {@code bytes}, as Confluent's serializers write it: without Avro's length. */
+record UnsizedBytes(Schema avro) implements Schema {
+    private static final Pattern BYTES =
+            Pattern.compile("\\s*+(\"bytes\"|\\{\\s*+\"type\"\\s*+:\\s*+\"bytes\"\\s*+})\\s*+");
+
+    static boolean appliesTo(String schema) {
+        return BYTES.matcher(schema).matches();
+    }
+
+    @Override
+    public String name() {
+        return avro.name();
+    }
+
+    @Override
+    public JsonElement decode(ByteBuffer bytes) throws SchemaException {
+        ByteBuffer sized = ByteBuffer.allocate(ZigZag.MAX_BYTES + bytes.remaining());
+        ZigZag.write(sized, bytes.remaining());
+        return avro.decode(sized.put(bytes.duplicate()).flip());
+    }
+
+    @Override
+    public byte[] encode(JsonElement value) throws SchemaException {
+        byte[] sized = avro.encode(value);
+        return Arrays.copyOfRange(sized, sized.length - (int) ZigZag.read(ByteBuffer.wrap(sized)), sized.length);
+    }
+}
