@@ -1,6 +1,7 @@
 package io.tidemark.cli.profile;
 
 import com.google.gson.JsonObject;
+import io.tidemark.cli.serde.RegistryAddress;
 import io.tidemark.cli.support.Document;
 import io.tidemark.model.Endpoint;
 import java.nio.file.Path;
@@ -34,7 +35,11 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
         tlsKey("--tls-key", "TIDEMARK_TLS_KEY"),
         tokenFile("--token-file", "TIDEMARK_TOKEN_FILE"),
         oauthConfig("--oauth-config", "TIDEMARK_OAUTH_CONFIG"),
-        digestFile("--digest-file", "");
+        digestFile("--digest-file", ""),
+        registry("--registry", ""),
+        registryCa("--registry-ca", ""),
+        registryBasicFile("--registry-basic-file", ""),
+        registryTokenFile("--registry-token-file", "");
 
         final String option;
         final String variable;
@@ -42,6 +47,10 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
         Setting(String option, String variable) {
             this.option = option;
             this.variable = variable;
+        }
+
+        boolean isForRegistry() {
+            return option.startsWith(registry.option);
         }
     }
 
@@ -59,6 +68,8 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
         for (Setting setting : Setting.values()) {
             if (setting == Setting.bootstrap) {
                 settings.put(setting, addresses(node.field(setting.name())));
+            } else if (setting == Setting.registry && node.has(setting.name())) {
+                settings.put(setting, url(node.field(setting.name())));
             } else if (node.has(setting.name())) {
                 // A pasted key or token would appear in profile show and in error messages.
                 settings.put(
@@ -71,6 +82,7 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
                 node.has(Setting.tlsCa.name())
                         || !(node.has(Setting.tlsCert.name()) || node.has(Setting.tlsKey.name())),
                 " needs tlsCa for tlsCert and tlsKey");
+        checkRegistry(node, settings);
         return new Profile(
                 name,
                 file,
@@ -79,6 +91,28 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
                         ? Optional.of(node.field(CLUSTER_ID).matching("[!-~]{1,200}", "a cluster id"))
                         : Optional.empty(),
                 node.has(READ_ONLY) && node.field(READ_ONLY).bool());
+    }
+
+    private static String url(Document.Node node) {
+        String url = node.text();
+        try {
+            RegistryAddress.parse(url);
+        } catch (IllegalArgumentException e) {
+            node.require(false, " " + e.getMessage());
+        }
+        return url;
+    }
+
+    private static void checkRegistry(Document.Node node, Map<Setting, String> settings) {
+        node.require(
+                settings.containsKey(Setting.registry) || settings.keySet().stream().noneMatch(Setting::isForRegistry),
+                " needs registry for the registry's files");
+        String basic = settings.get(Setting.registryBasicFile);
+        if (basic != null) {
+            node.require(!settings.containsKey(Setting.registryTokenFile), " has both registryBasicFile and registryTokenFile");
+            // A pasted user:password would appear in profile show.
+            node.field(Setting.registryBasicFile.name()).require(!basic.contains(":"), " must be the path of a file, without a colon");
+        }
     }
 
     private static String addresses(Document.Node node) {

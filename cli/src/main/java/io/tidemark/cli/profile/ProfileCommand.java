@@ -113,6 +113,27 @@ public final class ProfileCommand {
                 description = "ZooKeeper's user:password, for tidemark zk; default: none")
         private @Nullable Path digest;
 
+        @Option(names = "--registry", paramLabel = "URL", description = "schema registry; default: none")
+        private @Nullable String registry;
+
+        @Option(
+                names = "--registry-ca",
+                paramLabel = "FILE",
+                description = "trust these CAs (PEM) for the registry; default: those of the JVM")
+        private @Nullable Path registryCa;
+
+        @Option(
+                names = "--registry-basic-file",
+                paramLabel = "FILE",
+                description = "file with user:password for the registry; default: none")
+        private @Nullable Path registryBasic;
+
+        @Option(
+                names = "--registry-token-file",
+                paramLabel = "FILE",
+                description = "file with a bearer token for the registry; default: none")
+        private @Nullable Path registryToken;
+
         @Option(names = "--replace", description = "replace a profile of this name; default: refuse")
         private boolean replace;
 
@@ -139,6 +160,10 @@ public final class ProfileCommand {
             json.addProperty("tokenFile", absolute(token));
             json.addProperty("oauthConfig", absolute(oauth));
             json.addProperty("digestFile", absolute(digest));
+            json.addProperty("registry", registry);
+            json.addProperty("registryCa", absolute(registryCa));
+            json.addProperty("registryBasicFile", absolute(registryBasic));
+            json.addProperty("registryTokenFile", absolute(registryToken));
             json.entrySet().removeIf(entry -> entry.getValue().isJsonNull());
             try {
                 return Profile.parse(name, file, Document.parse(json.toString(), warning -> {}));

@@ -1,5 +1,6 @@
 package io.tidemark.cli.profile;
 
+import io.tidemark.cli.serde.RegistryAddress;
 import io.tidemark.cli.support.ClusterAccess;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
@@ -8,6 +9,7 @@ import io.tidemark.cli.support.UsefulWithoutCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -66,7 +68,8 @@ public final class ProfileOptions {
         Map<String, String> options = new LinkedHashMap<>();
         options.put("--profile", profile);
         for (Profile.Setting setting : Profile.Setting.values()) {
-            OptionSpec option = command.findOption(setting.option);
+            // Most commands have no options for a registry.
+            OptionSpec option = setting.isForRegistry() ? null : command.findOption(setting.option);
             String value = option == null ? "" : Objects.toString(option.getValue(), "");
             if (!value.isEmpty()
                     || (option != null && !option.originalStringValues().isEmpty())) {
@@ -99,6 +102,7 @@ public final class ProfileOptions {
         } else if (cluster != null) {
             used = selected;
             fill(parsed, profile, store);
+            fillRegistry(parsed, profile, store);
             requireCluster(profile, cluster, command.userObject());
         }
     }
@@ -128,6 +132,7 @@ public final class ProfileOptions {
         for (Profile.Setting setting : Profile.Setting.values()) {
             OptionSpec option = parsed.commandSpec().findOption(setting.option);
             if (option == null
+                    || setting.isForRegistry()
                     || parsed.hasMatchedOption(option)
                     || (name == null && !variable(setting.variable).isEmpty())) {
                 continue;
@@ -139,6 +144,27 @@ public final class ProfileOptions {
                 option.setValue(Objects.requireNonNullElse(value, ""));
             } else {
                 option.setValue(store.resolve(profile, value).toString());
+            }
+        }
+    }
+
+    /** The profile's CA and credentials are for its own registry, and never for another that the command line names. */
+    private static void fillRegistry(ParseResult parsed, Profile profile, ProfileStore store) {
+        OptionSpec address = parsed.commandSpec().findOption(Profile.Setting.registry.option);
+        String own = profile.settings().get(Profile.Setting.registry);
+        if (address == null || own == null
+                || (parsed.hasMatchedOption(address) && !RegistryAddress.isSame(own, address.getValue()))) {
+            return;
+        }
+        address.setValue(own);
+        List<Profile.Setting> credentials = List.of(Profile.Setting.registryBasicFile, Profile.Setting.registryTokenFile);
+        for (List<Profile.Setting> alternatives : List.of(List.of(Profile.Setting.registryCa), credentials)) {
+            boolean isGiven = alternatives.stream().anyMatch(setting -> parsed.hasMatchedOption(setting.option));
+            for (Profile.Setting setting : alternatives) {
+                String path = profile.settings().get(setting);
+                if (path != null && !isGiven) {
+                    parsed.commandSpec().findOption(setting.option).setValue(store.resolve(profile, path).toString());
+                }
             }
         }
     }
