@@ -7,7 +7,6 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
-import io.tidemark.cli.support.ReportOption.Choice;
 import io.tidemark.cli.support.Terminals;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
@@ -59,6 +58,7 @@ import picocli.CommandLine.Spec;
             "Records are in order within each partition. Ctrl-C stops and prints the record count.",
             "With --group, members share the partitions and continue at the group's offsets; records are committed once they are written to the output.",
             "With --queue, members share single records, in no fixed order; each is accepted once it is written to the output.",
+            "With --decode or --value-schema, Avro, Protobuf and JSON Schema records are printed as JSON.",
             "On a terminal, control characters in records are escaped, except tabs and line feeds; a pipe or file gets the bytes.",
             "Here -o sets the start offset; use --output for the output format."
         },
@@ -121,34 +121,8 @@ public final class ConsumeCommand implements Callable<Integer> {
             description = "read only this partition; default: all, including partitions added later")
     private @Nullable Integer partition;
 
-    @Option(
-            names = {"-f", "--format"},
-            paramLabel = "FORMAT",
-            defaultValue = "%v\\n",
-            description = {
-                "%%t topic, %%p partition, %%o offset, %%k key, %%v or %%s value, %%h headers, %%d date, %%T milliseconds,",
-                "%%K and %%S key and value size (-1 for null), \\n \\t \\r \\\\ \\xNN; default: the value and a line feed"
-            })
-    private String format = "%v\\n";
-
-    @Option(
-            names = {"-K", "--key-delimiter"},
-            paramLabel = "TEXT",
-            description = "print the key and TEXT before each value; default: no key")
-    private @Nullable String delimiter;
-
-    @Option(
-            names = {"-Z", "--null"},
-            description = "print null keys and values as NULL; default: as nothing")
-    private boolean showNull;
-
-    @Option(
-            names = "--output",
-            paramLabel = "FORMAT",
-            defaultValue = "table",
-            description =
-                    "table (uses --format), or json or jsonl (one lossless object per record); default ${DEFAULT-VALUE}")
-    private Choice choice = Choice.table;
+    @Mixin
+    private PrintOptions printing = new PrintOptions();
 
     @Option(
             names = {"-g", "--group"},
@@ -195,7 +169,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         StartOffset start = StartOffset.parse(offset, new SystemClock());
         StartOffset end = end();
-        ConsumeRun.Printer line = printer();
+        RecordPrinter line = printing.printer(spec.commandLine().getParseResult());
         if (limit < 0) {
             throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
@@ -210,12 +184,12 @@ public final class ConsumeCommand implements Callable<Integer> {
             if (queue != null) {
                 consumeInQueue(queue, exitAtEnd ? ends(consumer, found) : null, line, out);
             } else if (membership == null) {
-                consume(consumer, new ConsumeRun(limit, begin(consumer, start, end, found), line), out);
+                consume(consumer, new ConsumeRun(limit, begin(consumer, start, end, found), line), line, out);
             } else {
                 GroupRun run = new GroupRun(
                         consumer, new SystemClock(), limit, exitAtEnd ? ends(consumer, found) : null, line);
                 consumer.subscribe(membership, List.of(topic), run);
-                consumeInGroup(consumer, run, out);
+                consumeInGroup(consumer, run, line, out);
             }
         } catch (IOException e) {
             if (!READER_IS_GONE.equals(e.getMessage())) {
@@ -305,9 +279,9 @@ public final class ConsumeCommand implements Callable<Integer> {
         return new GroupRun.Ends(ends, found.topicId(), () -> findTopic().topicId());
     }
 
-    private void consumeInGroup(Consumer consumer, GroupRun run, OutputStream out) throws IOException {
+    private void consumeInGroup(Consumer consumer, GroupRun run, RecordPrinter line, OutputStream out) throws IOException {
         try {
-            consumeAsMember(consumer::close, run, out);
+            consumeAsMember(consumer::close, run, line, out);
         } catch (OffsetOutOfRangeException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
@@ -318,7 +292,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
     }
 
-    private void consumeInQueue(String name, GroupRun.@Nullable Ends ends, ConsumeRun.Printer line, OutputStream out)
+    private void consumeInQueue(String name, GroupRun.@Nullable Ends ends, RecordPrinter line, OutputStream out)
             throws IOException {
         String what = "cannot read in queue " + name;
         QueueConfig config =
@@ -329,17 +303,18 @@ public final class ConsumeCommand implements Callable<Integer> {
                         Tidemark.queue(config, key -> key, value -> value, cluster.tls(), cluster.tokens())) {
             Supplier<List<QueueProgress>> saved =
                     () -> cluster.answer(what, admin.groups().queueProgress(name));
-            consumeAsMember(member::close, new QueueRun(member, new SystemClock(), limit, ends, saved, line), out);
+            consumeAsMember(member::close, new QueueRun(member, new SystemClock(), limit, ends, saved, line), line, out);
         } catch (TidemarkException e) {
             throw cluster.explain(what, e);
         }
     }
 
-    private void consumeAsMember(Closeable consumer, MemberRun run, OutputStream out) throws IOException {
+    private void consumeAsMember(Closeable consumer, MemberRun run, RecordPrinter line, OutputStream out) throws IOException {
         CountDownLatch finished = new CountDownLatch(1);
         // The consumer leaves the group before Ctrl-C may end the process, so that its partitions move at once.
         try (Progress shown = progress.start(mode(), "consumed", run::sample);
                 consumer) {
+            line.warnThrough(shown::note);
             shown.onInterrupt(() -> {
                 if (!stop(run::sample, finished, shown, COMMIT_PATIENCE_MS)) {
                     shown.note("the output or the commit is blocked, so the last records may be delivered again");
@@ -355,6 +330,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 throw e;
             }
         } finally {
+            line.finish();
             finished.countDown();
         }
     }
@@ -402,9 +378,10 @@ public final class ConsumeCommand implements Callable<Integer> {
         });
     }
 
-    private void consume(Consumer consumer, ConsumeRun run, OutputStream out) throws IOException {
+    private void consume(Consumer consumer, ConsumeRun run, RecordPrinter line, OutputStream out) throws IOException {
         CountDownLatch finished = new CountDownLatch(1);
         try (Progress shown = progress.start(mode(), "consumed", run::sample)) {
+            line.warnThrough(shown::note);
             shown.onInterrupt(() -> stop(run::sample, finished, shown, FINISH_PATIENCE_MS));
             while (!stopping && !run.isDone()) {
                 run.print(consumer.poll(POLL), out);
@@ -412,6 +389,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 out.flush();
             }
         } finally {
+            line.finish();
             finished.countDown();
         }
     }
@@ -431,9 +409,8 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     /** Records on a terminal are progress enough. */
     private Progress.Mode mode() {
-        Output.Format form = choice == Choice.table ? Output.Format.table : Output.Format.jsonl;
         Progress.Mode mode = progress.mode(new Output(
-                form,
+                printing.form(),
                 Output.Headers.SHOWN,
                 spec.commandLine().getOut(),
                 spec.commandLine().getErr()));
@@ -456,27 +433,5 @@ public final class ConsumeCommand implements Callable<Integer> {
                 .filter(number -> wanted == null || wanted.equals(number))
                 .map(number -> new TopicPartition(topic, number))
                 .toList();
-    }
-
-    private ConsumeRun.Printer printer() {
-        boolean terminal = Terminals.current().output();
-        if (delimiter != null
-                && (choice != Choice.table
-                        || spec.commandLine().getParseResult().hasMatchedOption("--format"))) {
-            throw new CommandFailure(ExitCode.USAGE, "-K cannot be combined with --format or --output json");
-        }
-        try {
-            RecordFormat text = new RecordFormat(
-                    delimiter == null ? format : FormatString.keyAndValue(delimiter), showNull ? "NULL" : "", terminal);
-            if (choice == Choice.table) {
-                return text::write;
-            }
-            return terminal ? RecordJson::writeToTerminal : RecordJson::write;
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(
-                    ExitCode.USAGE,
-                    (delimiter == null ? "--format: " : "-K: ") + e.getMessage(),
-                    "tidemark consume --help lists the placeholders");
-        }
     }
 }

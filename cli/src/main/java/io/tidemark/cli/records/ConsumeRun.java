@@ -17,7 +17,8 @@ import java.util.function.ToLongFunction;
 public final class ConsumeRun {
     /** Writes a record. */
     interface Printer {
-        void write(ConsumerRecord record, OutputStream out) throws IOException;
+        /** Returns false if a filter has left the record out. */
+        boolean write(ConsumerRecord record, OutputStream out) throws IOException;
     }
 
     /**
@@ -83,8 +84,7 @@ public final class ConsumeRun {
                 continue;
             }
             long next = record.offset() + 1;
-            if (record.offset() < range.end()) {
-                printer.write(record, out);
+            if (record.offset() < range.end() && printer.write(record, out)) {
                 printed.incrementAndGet();
             }
             pass(record.partition(), range, next);

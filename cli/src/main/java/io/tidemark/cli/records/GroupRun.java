@@ -128,8 +128,9 @@ final class GroupRun implements MemberRun, RebalanceListener {
     private void print(List<ConsumerRecord> records, OutputStream out) throws IOException {
         int count = 0;
         while (count < records.size() && !isAtLimit()) {
-            printer.write(records.get(count++), out);
-            printed.incrementAndGet();
+            if (printer.write(records.get(count++), out)) {
+                printed.incrementAndGet();
+            }
         }
         out.flush();
         advance(records.subList(count, records.size()));

@@ -1,5 +1,8 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.schema.Limits;
+import io.tidemark.cli.serde.EncodeOptions;
+import io.tidemark.cli.serde.Part;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.producer.ProducerRecord;
@@ -9,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code produce} that say how a line becomes a record. */
@@ -46,6 +51,7 @@ final class InputOptions {
     @Option(
             names = {"-k", "--key"},
             paramLabel = "KEY",
+            preprocessor = AttachedText.class,
             description = "key of every record that has none of its own; default: none")
     private @Nullable String key;
 
@@ -78,6 +84,12 @@ final class InputOptions {
             description = "send no record for a line that is empty or only white space; default: send it")
     private boolean skipBlank;
 
+    @Mixin
+    private EncodeOptions schemas = new EncodeOptions();
+
+    private PartEncoder keys = PartEncoder.none(Part.KEY);
+    private PartEncoder values = PartEncoder.none(Part.VALUE);
+    private Predicate<byte[]> hasDelimiter = line -> true;
     private boolean warnedOfBlank;
     private boolean warnedOfNoKey;
 
@@ -105,7 +117,30 @@ final class InputOptions {
         ProducerRecord parse(byte[] line);
     }
 
-    boolean isJson() {
+    /** Reads the schemas that the options name, from files or the registry. Call it before any line is parsed. */
+    void loadSchemas() {
+        keys = PartEncoder.of(Part.KEY, schemas);
+        values = PartEncoder.of(Part.VALUE, schemas);
+    }
+
+    List<PartEncoder> encoders() {
+        return List.of(keys, values);
+    }
+
+    boolean encodes() {
+        return keys.encodes() || values.encodes();
+    }
+
+    /** Whether the input is always text. */
+    boolean isText() {
+        return isJson() || values.encodes();
+    }
+
+    boolean addsToRecords() {
+        return key != null || !headers.isEmpty();
+    }
+
+    private boolean isJson() {
         return form != Form.lines;
     }
 
@@ -116,6 +151,9 @@ final class InputOptions {
 
     /** No longer line can hold a record that fits in such a batch. */
     long maxLineBytes(int maxBatchBytes) {
+        if (encodes() || keys.isRaw() || values.isRaw()) {
+            return (long) JSON_GROWTH * maxBatchBytes + FRAME_BYTES + Limits.MAX_VALUE_BYTES;
+        }
         return isJson()
                 ? (long) JSON_GROWTH * maxBatchBytes + FRAME_BYTES
                 : maxBatchBytes + (format == null ? 0 : FRAME_BYTES);
@@ -124,24 +162,30 @@ final class InputOptions {
     /** @throws CommandFailure if the options are wrong */
     Parser parser(String topic) {
         Function<byte[], @Nullable InputRecord> reader = reader();
+        Function<InputRecord, ProducerRecord> completer = completer(topic);
+        return line -> {
+            InputRecord record = skipBlank && isBlank(line) ? null : reader.apply(line);
+            return record == null ? null : completer.apply(record);
+        };
+    }
+
+    /** Adds what the options give to every record, and encodes it. It fails as a {@link Parser} does. */
+    Function<InputRecord, ProducerRecord> completer(String topic) {
         String keyText = key;
         ByteBuffer defaultKey =
                 keyText == null ? null : option("--key", () -> ByteBuffer.wrap(Bytes.ofArgument(keyText)));
         List<Header> added = headers.stream()
                 .map(header -> option("--header", () -> LineFormat.header(Bytes.ofArgument(header))))
                 .toList();
-        return line -> {
-            InputRecord record = skipBlank && isBlank(line) ? null : reader.apply(line);
-            if (record == null) {
-                return null;
-            }
+        return record -> {
+            record.headers.removeIf(header -> keys.outdates(header) || values.outdates(header));
             record.headers.addAll(added);
             return new ProducerRecord(
                     topic,
                     partition != null || ignored.contains(Field.partition) ? partition : record.partition,
                     ignored.contains(Field.timestamp) ? null : record.timestampMs,
-                    record.key == null ? defaultKey : record.key,
-                    record.value,
+                    keys.apply(record.key == null ? defaultKey : record.key, record),
+                    values.apply(record.value, record),
                     record.headers);
         };
     }
@@ -153,14 +197,10 @@ final class InputOptions {
                 warnings.accept("warning: line " + number + " is blank and is sent; --skip-blank-lines skips it");
             }
             warnedOfBlank = true;
-        } else if (delimiter != null && record.key() == null && !warnedOfNoKey && isWholeLine(record.value(), line)) {
+        } else if (record.key() == null && !warnedOfNoKey && !hasDelimiter.test(line)) {
             warnedOfNoKey = true;
             warnings.accept("warning: line " + number + " lacks the delimiter of -K, so it is sent without a key");
         }
-    }
-
-    private static boolean isWholeLine(@Nullable ByteBuffer value, byte[] line) {
-        return value != null && value.remaining() == line.length;
     }
 
     private static boolean isBlank(byte[] line) {
@@ -185,7 +225,9 @@ final class InputOptions {
         } else if (format != null) {
             throw new CommandFailure(ExitCode.USAGE, "-K cannot be combined with --format");
         }
-        return option("-K", () -> new LineFormat(FormatString.keyAndValue(split), emptyIsNull))::parseWithOptionalKey;
+        LineFormat keyAndValue = option("-K", () -> new LineFormat(FormatString.keyAndValue(split), emptyIsNull));
+        hasDelimiter = keyAndValue::hasKeyDelimiter;
+        return keyAndValue::parseWithOptionalKey;
     }
 
     private static <T> T option(String name, Supplier<T> value) {

@@ -1,10 +1,13 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.serde.Part;
 import io.tidemark.record.Header;
 import io.tidemark.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of a record that one input line gives; a parser fills them in. */
@@ -22,6 +25,12 @@ final class InputRecord {
     ByteBuffer value;
 
     final List<Header> headers = new ArrayList<>();
+
+    /** As JSON text. */
+    Map<Part, String> decoded = Map.of();
+
+    /** The parts that {@code consume} could not decode. */
+    Set<Part> undecodable = Set.of();
 
     void setPartition(String text) {
         partition = (int) number("the partition", text, 0, Integer.MAX_VALUE);

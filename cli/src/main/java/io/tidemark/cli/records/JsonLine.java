@@ -3,13 +3,19 @@ package io.tidemark.cli.records;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.JsonWriter;
+import io.tidemark.cli.schema.Limits;
+import io.tidemark.cli.serde.Part;
 import io.tidemark.record.Header;
 import io.tidemark.text.internal.Base64Text;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +36,13 @@ final class JsonLine {
             "keyBase64",
             "value",
             "valueBase64",
-            "headers");
+            "headers",
+            "keyDecoded",
+            "keyFormat",
+            "keyError",
+            "valueDecoded",
+            "valueFormat",
+            "valueError");
     private static final List<String> HEADER_KEYS = List.of("key", "value", "valueBase64");
     private static final Pattern COLUMN = Pattern.compile(" column (\\d+)");
     private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[{\\[,:]\\s*+[\u2018-\u201f]");
@@ -67,8 +79,26 @@ final class JsonLine {
         Map<String, @Nullable String> texts = object(RECORD_KEYS, "each line");
         expect(JsonToken.END_DOCUMENT, "each line must be one JSON object");
         record.key = bytes(texts, "key");
-        record.value = value(texts);
+        record.value = texts.containsKey("valueDecoded") ? bytes(texts, "value") : value(texts);
+        record.decoded = new EnumMap<>(Part.class);
+        record.undecodable = EnumSet.noneOf(Part.class);
+        readDecoded(texts, Part.KEY);
+        readDecoded(texts, Part.VALUE);
         return record;
+    }
+
+    private void readDecoded(Map<String, @Nullable String> texts, Part part) {
+        String name = part.word();
+        String decoded = texts.get(name + RecordJson.DECODED);
+        boolean isNull = texts.containsKey(name) && texts.get(name) == null;
+        if (decoded != null && !isNull) {
+            record.decoded.put(part, decoded);
+        } else if (decoded != null && !decoded.equals("null")) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" is null, but \"" + name + "Decoded\" is not; remove one of them");
+        } else if (texts.get(name + RecordJson.ERROR) != null) {
+            record.undecodable.add(part);
+        }
     }
 
     /** Returns the object's keys, with the values of those that are strings. */
@@ -92,7 +122,11 @@ final class JsonLine {
     }
 
     private @Nullable String member(String name) throws IOException {
-        if (json.peek() == JsonToken.NULL) {
+        if (name.endsWith(RecordJson.DECODED)) {
+            StringWriter text = new StringWriter();
+            copy(new JsonWriter(text), 0);
+            return text.toString();
+        } else if (json.peek() == JsonToken.NULL) {
             json.nextNull();
             return null;
         }
@@ -108,6 +142,40 @@ final class JsonLine {
         return null;
     }
 
+    /** Keeps repeated keys and the digits of numbers, for the encoder to judge. */
+    private void copy(JsonWriter out, int depth) throws IOException {
+        if (depth > Limits.MAX_DEPTH) {
+            throw new IllegalArgumentException("it is nested more than " + Limits.MAX_DEPTH + " levels deep");
+        }
+        switch (json.peek()) {
+            case BEGIN_OBJECT -> {
+                json.beginObject();
+                out.beginObject();
+                while (json.hasNext()) {
+                    copy(out.name(json.nextName()), depth + 1);
+                }
+                json.endObject();
+                out.endObject();
+            }
+            case BEGIN_ARRAY -> {
+                json.beginArray();
+                out.beginArray();
+                while (json.hasNext()) {
+                    copy(out, depth + 1);
+                }
+                json.endArray();
+                out.endArray();
+            }
+            case STRING -> out.value(json.nextString());
+            case NUMBER -> out.jsonValue(json.nextString());
+            case BOOLEAN -> out.value(json.nextBoolean());
+            default -> {
+                json.nextNull();
+                out.nullValue();
+            }
+        }
+    }
+
     /** A data frame writes 5 as 5.0. */
     private String number(String name) throws IOException {
         expect(JsonToken.NUMBER, "\"" + name + "\" must be a number");
@@ -116,6 +184,10 @@ final class JsonLine {
     }
 
     private String string(String name) throws IOException {
+        if (json.peek() == JsonToken.BEGIN_OBJECT && RECORD_KEYS.contains(name + RecordJson.DECODED)) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" must be a string or null; JSON for a schema goes in \"" + name + "Decoded\"");
+        }
         expect(JsonToken.STRING, "\"" + name + "\" must be a string or null");
         return json.nextString();
     }

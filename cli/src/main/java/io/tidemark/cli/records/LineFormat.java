@@ -36,9 +36,13 @@ final class LineFormat {
                 "a record is one line, so \\n can only come last");
     }
 
+    boolean hasKeyDelimiter(byte[] line) {
+        return Bytes.indexOf(line, literals.get(1), 0) >= 0;
+    }
+
     /** As kcat's {@code -K}: a line without the delimiter is a value without a key. */
     InputRecord parseWithOptionalKey(byte[] line) {
-        if (Bytes.indexOf(line, literals.get(1), 0) >= 0) {
+        if (hasKeyDelimiter(line)) {
             return parse(line);
         }
         InputRecord record = new InputRecord();

@@ -2,38 +2,38 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.DryRun;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.Terminals;
-import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.admin.Admin;
-import io.tidemark.client.net.Metadata;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.Acks;
 import io.tidemark.record.Codec;
-import io.tidemark.record.ProducedLimits;
 import io.tidemark.runtime.SystemClock;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code tidemark produce}: each line becomes a record. */
 @Command(
@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Produce each input line as a record.",
             "Each line's raw bytes become the record value, unless -K, -f or --input json is given. Reads standard input unless --from-file is given.",
+            "With --value-subject or --value-schema, values are JSON that is encoded; if a line does not fit, nothing is sent.",
             "Exit code 1 if any line was not acknowledged, including after Ctrl-C; the report then counts the lines that were rejected, in doubt and never sent."
         },
         footerHeading = "%nExamples:%n",
@@ -52,11 +53,9 @@ import picocli.CommandLine.Parameters;
 public final class ProduceCommand implements Callable<Integer> {
     private static final Duration INTERRUPT_PATIENCE = Duration.ofSeconds(5);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration LIMIT_TIMEOUT = Duration.ofSeconds(2);
-    private static final String MORE_HEAP = "; raise the heap, as in TIDEMARK_HEAP_OPTS=-Xmx4g";
 
-    /** A line is in memory several times on its way into a request. */
-    private static final int HEAP_PER_LINE_BYTE = 4;
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -81,6 +80,9 @@ public final class ProduceCommand implements Callable<Integer> {
     private String acks = "all";
 
     @Mixin
+    private OneRecord one = new OneRecord();
+
+    @Mixin
     private InputOptions input = new InputOptions();
 
     @Mixin
@@ -100,13 +102,20 @@ public final class ProduceCommand implements Callable<Integer> {
             description = "maximum records per second; default: no limit")
     private double rate;
 
+    @Option(
+            names = "--stream",
+            description = "with a schema or a type, send each line at once; default: check the whole input first")
+    private boolean stream;
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
     private final ProduceTally tally = new ProduceTally();
 
     /** Held from a send until it is counted, so that a report after Ctrl-C never calls a sent line unsent. */
     private final Object sending = new Object();
 
     private boolean reported;
-    private String tooLongAdvice = "";
 
     @Override
     public Integer call() throws IOException {
@@ -115,86 +124,98 @@ public final class ProduceCommand implements Callable<Integer> {
         }
         ProducerConfig config =
                 ProducerConfig.of(cluster.bootstrap()).withAcks(acks()).withCodec(codec());
-        InputOptions.Parser parser = input.parser(topic);
-        if (input.isJson()) {
-            encoding.convertByDefault();
-        }
-        // Opened first: what cannot be read needs no producer.
-        try (InputStream in = open()) {
-            InputStream converted = encoding.apply(in);
-            int maxBatchBytes = Math.min(cluster.talk(this::checkTopic), ProducedLimits.MAX_BATCH_BYTES);
-            LineReader lines = lines(converted, maxBatchBytes);
-            ProducerConfig.Limits usual = config.limits();
-            ProducerConfig.Limits limits =
-                    new ProducerConfig.Limits(usual.batchBytes(), maxBatchBytes, usual.bufferBytes(), usual.inFlight());
-            produce(Tidemark.producer(config.withLimits(limits), cluster.tls(), cluster.tokens()), lines, parser);
+        one.check(spec.commandLine().getParseResult(), input);
+        input.loadSchemas();
+        if (one.isGiven()) {
+            produceOne(config);
+        } else {
+            produceLines(config);
         }
         return tally.isSuccess() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /**
-     * Reports a typing error at once, and returns the largest batch that the topic takes. A broker that does not respond in time is the
-     * producer's concern: it tries others.
-     */
-    private int checkTopic(Admin admin) {
-        String what = "cannot write to topic " + topic;
+    /** The console runs this in its own process, so it reads no standard input and sets no shutdown hook. */
+    private void produceOne(ProducerConfig config) {
+        ProducerRecord record;
+        TargetTopic target;
         try {
-            Metadata.Topic found = new TopicLookup(cluster, what).find(admin, topic);
-            Integer wanted = input.partition();
-            if (wanted != null && !found.partitions().containsKey(wanted)) {
-                throw TopicLookup.noPartition(what, found, wanted);
+            record = input.completer(topic).apply(one.read(cluster));
+            target = TargetTopic.find(cluster, topic, input.partition());
+            target.check(record);
+        } catch (IllegalArgumentException e) {
+            throw RecordInput.refusal(String.valueOf(e.getMessage()));
+        }
+        if (dryRun.isAsked()) {
+            preview(target, shown -> shown.add(record));
+            return;
+        }
+        Duration timeout = cluster.timeout();
+        ProducerConfig.Times times = new ProducerConfig.Times(Duration.ZERO, timeout, timeout, timeout);
+        try (Producer producer = producer(config.withTimes(times), target)) {
+            producer.send(record, tally::completedOnly);
+            tally.sent();
+            producer.flush();
+        } catch (TidemarkException e) {
+            throw cluster.explain("cannot write to topic " + topic, e);
+        }
+        tally.report(output.output(), topic, 1, true);
+    }
+
+    private void produceLines(ProducerConfig config) throws IOException {
+        InputOptions.Parser parser = input.parser(topic);
+        if (input.isText()) {
+            encoding.convertByDefault();
+        }
+        Output out = output.output();
+        // Opened first: what cannot be read needs no producer.
+        try (InputStream in = open()) {
+            InputStream converted = encoding.apply(in);
+            TargetTopic target = dryRun.isAsked()
+                    ? TargetTopic.find(cluster, topic, input.partition())
+                    : TargetTopic.findOrAssume(cluster, topic, input.partition());
+            RecordInput records = new RecordInput(input, parser, encoding, target);
+            if (dryRun.isAsked()) {
+                preview(target, shown -> records.checkAll(converted, OutputStream.nullOutputStream(), shown::add, out::note));
+            } else if (stream || !input.encodes()) {
+                produce(producer(config, target), records.lines(converted), records);
+            } else {
+                if (file == null) {
+                    out.progress("records are sent when the input has ended; --stream sends each at once");
+                }
+                try (InputStream checked = records.checked(converted, out::note)) {
+                    produce(producer(config, target), records.lines(checked), records);
+                }
             }
-            return Math.min(found.maxBatchBytes(), effectiveMaxBatchBytes(admin));
-        } catch (CommandFailure e) {
-            if (e.exitCode() != ExitCode.TIMED_OUT) {
-                throw e;
-            }
-            return Integer.MAX_VALUE;
         }
     }
 
-    /** Metadata lacks a limit that the topic inherits. If the broker does not respond, the leaders enforce it alone. */
-    private int effectiveMaxBatchBytes(Admin admin) {
-        return admin.describeCluster()
-                .thenCompose(metadata -> admin.describeConfigs(
-                        Objects.requireNonNull(metadata.brokers().get(metadata.answeredBy()))
-                                .client(),
-                        topic))
-                .thenApply(entries -> entries.stream()
-                        .filter(entry -> entry.key().equals("max.message.bytes"))
-                        .map(entry -> Integer.parseInt(entry.value()))
-                        .findFirst()
-                        .orElseThrow())
-                .orTimeout(LIMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> Integer.MAX_VALUE)
-                .join();
+    private void preview(TargetTopic target, Consumer<ProducePreview> fill) {
+        ProducePreview preview = new ProducePreview(target, input.encoders());
+        fill.accept(preview);
+        preview.report(output.output());
     }
 
-    private LineReader lines(InputStream in, int maxBatchBytes) {
-        long byTopic = input.maxLineBytes(maxBatchBytes);
-        long byHeap = Runtime.getRuntime().maxMemory() / HEAP_PER_LINE_BYTE;
-        tooLongAdvice = byHeap < byTopic
-                ? MORE_HEAP
-                : ", and the topic takes batches of at most " + maxBatchBytes + " bytes (max.message.bytes)";
-        return new LineReader(in, (int) Math.min(byTopic, byHeap));
+    private Producer producer(ProducerConfig config, TargetTopic target) {
+        ProducerConfig.Limits usual = config.limits();
+        ProducerConfig.Limits limits = new ProducerConfig.Limits(
+                usual.batchBytes(), target.maxBatchBytes(), usual.bufferBytes(), usual.inFlight());
+        return Tidemark.producer(config.withLimits(limits), cluster.tls(), cluster.tokens());
     }
 
-    private void produce(Producer producer, LineReader lines, InputOptions.Parser parser) throws IOException {
+    private void produce(Producer producer, LineReader lines, RecordInput records) throws IOException {
         long sizeBytes = file == null ? 0 : Files.size(file);
         try (Progress shown = progress.start(mode(), "acknowledged", () -> tally.sample(sizeBytes));
                 producer) {
             shown.onInterrupt(() -> stop(producer, lines));
             try {
-                sendAll(producer, lines, parser, shown);
+                sendAll(producer, lines, records, shown);
             } catch (TidemarkException e) {
                 tally.stop(e);
-            } catch (LineReader.TooLongException e) {
-                tally.stop(e.getMessage() + tooLongAdvice);
             } catch (IOException | IllegalArgumentException e) {
-                tally.stop(String.valueOf(e.getMessage()));
+                tally.stop(records.explain(e));
             } catch (OutOfMemoryError e) {
                 // One large array could not be allocated. The user still needs to know which lines were written.
-                tally.stop("it does not fit in memory" + MORE_HEAP);
+                tally.stop(RecordInput.NO_MEMORY);
             }
             // An interrupt can end a flush early and report why records failed, but not a close that has begun.
             producer.flush();
@@ -220,19 +241,17 @@ public final class ProduceCommand implements Callable<Integer> {
         Runtime.getRuntime().halt(ExitCode.FAILED);
     }
 
-    private void sendAll(Producer producer, LineReader lines, InputOptions.Parser parser, Progress shown)
+    private void sendAll(Producer producer, LineReader lines, RecordInput records, Progress shown)
             throws IOException {
         Pacer pacer = new Pacer(new SystemClock(), rate);
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             long number = lines.lines();
             int sizeBytes = line.length + 1;
-            encoding.check(line, number, shown::note);
-            ProducerRecord record = parser.parse(line);
+            ProducerRecord record = records.parse(line, number, shown::note);
             if (record == null) {
                 tally.skipped();
                 continue;
             }
-            input.check(line, record, number, shown::note);
             pacer.awaitNext();
             synchronized (sending) {
                 producer.send(record, (where, offset, failure) -> tally.completed(number, sizeBytes, failure));

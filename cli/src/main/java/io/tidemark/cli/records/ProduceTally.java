@@ -6,6 +6,7 @@ import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** What became of the input lines of {@code produce}. Thread-safe. */
@@ -22,6 +23,7 @@ final class ProduceTally {
     private @Nullable Long firstFailedLine;
     private @Nullable TidemarkException lastFailure;
     private @Nullable String stopReason;
+    private @Nullable StoredRecord only;
 
     /** The producer took the next line's record. */
     synchronized void sent() {
@@ -47,6 +49,12 @@ final class ProduceTally {
         }
         firstFailedLine = firstFailedLine == null ? line : Math.min(firstFailedLine, line);
         lastFailure = failure;
+    }
+
+    /** For a single record, whose place the report then names. With acks=0 it has no offset. */
+    synchronized void completedOnly(TopicPartition partition, long offset, @Nullable TidemarkException failure) {
+        completed(1, 0, failure);
+        only = failure == null && offset >= 0 ? new StoredRecord(partition, offset) : null;
     }
 
     /** The next line and those after it are not sent. The first reason counts. */
@@ -95,6 +103,11 @@ final class ProduceTally {
         if (!isSuccess()) {
             sentence += ", rejected " + rejected + ", in doubt " + inDoubt + ", never sent "
                     + (counted ? "" : "at least ") + neverSent;
+        }
+        if (only != null) {
+            json.addProperty("partition", only.partition().partition());
+            json.addProperty("offset", only.offset());
+            sentence += ": partition " + only.partition().partition() + ", offset " + only.offset();
         }
         out.sentence(json, topic, sentence);
         if (stopReason != null) {

@@ -1,5 +1,9 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.serde.Decoded;
+import io.tidemark.cli.serde.DecodedRecord;
+import io.tidemark.cli.serde.Part;
+import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Printable;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.record.Header;
@@ -33,7 +37,7 @@ final class RecordFormat {
         this.forTerminal = forTerminal;
     }
 
-    void write(ConsumerRecord record, OutputStream out) throws IOException {
+    void write(DecodedRecord record, OutputStream out) throws IOException {
         out.write(format.literals().get(0));
         for (int i = 0; i < format.fields().length(); i++) {
             field(format.fields().charAt(i), record, out);
@@ -41,20 +45,29 @@ final class RecordFormat {
         }
     }
 
-    private void field(char letter, ConsumerRecord consumed, OutputStream out) throws IOException {
+    private void field(char letter, DecodedRecord decoded, OutputStream out) throws IOException {
+        ConsumerRecord consumed = decoded.source();
         LogRecord record = consumed.record();
         switch (letter) {
             case 't' -> text(consumed.partition().topic(), out);
             case 'p' -> text(consumed.partition().partition(), out);
             case 'o' -> text(consumed.offset(), out);
-            case 'k' -> bytes(record.key(), out);
+            case 'k' -> part(decoded, Part.KEY, out);
             case 'K' -> text(length(record.key()), out);
-            case 'v', 's' -> bytes(record.value(), out);
+            case 'v', 's' -> part(decoded, Part.VALUE, out);
             case 'S' -> text(length(record.value()), out);
             case 'T' -> text(record.timestampMs(), out);
             case 'd' -> text(Instant.ofEpochMilli(record.timestampMs()), out);
             case 'h' -> headers(record.headers(), out);
             default -> throw new IllegalStateException("%" + letter);
+        }
+    }
+
+    private void part(DecodedRecord record, Part part, OutputStream out) throws IOException {
+        if (record.get(part) instanceof Decoded.Value value) {
+            text(Output.Json.text(value.json()), out);
+        } else {
+            bytes(part.of(record.source().record()), out);
         }
     }
 

@@ -25,8 +25,10 @@ final class ConsumeRunTest {
         return new ConsumeRun(
                 limit,
                 ranges,
-                (record, out) ->
-                        out.write((record.partition().partition() + ":" + record.offset() + " ").getBytes(UTF_8)));
+                (record, out) -> {
+                        out.write((record.partition().partition() + ":" + record.offset() + " ").getBytes(UTF_8));
+                        return true;
+                });
     }
 
     private static SortedMap<TopicPartition, ConsumeRun.Range> ranges(ConsumeRun.Range first, ConsumeRun.Range second) {

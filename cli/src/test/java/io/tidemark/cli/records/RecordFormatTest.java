@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.cli.serde.DecodedRecord;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
@@ -30,7 +31,7 @@ final class RecordFormatTest {
 
     private static String print(String format, ConsumerRecord record) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new RecordFormat(format, "", false).write(record, out);
+        new RecordFormat(format, "", false).write(DecodedRecord.raw(record), out);
         return out.toString(UTF_8);
     }
 
@@ -78,7 +79,7 @@ final class RecordFormatTest {
         LogRecord record = new LogRecord(0, 0, null, bytes("\u001b[2J\r\t$1ü\n"), List.of(new Header("\u009b", null)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        new RecordFormat("\\x1b%k %K %v%h", "NULL", true).write(new ConsumerRecord(RECORD.partition(), record, 1), out);
+        new RecordFormat("\\x1b%k %K %v%h", "NULL", true).write(DecodedRecord.raw(new ConsumerRecord(RECORD.partition(), record, 1)), out);
 
         assertThat(out.toString(UTF_8)).isEqualTo("\u001bNULL -1 \\u001b[2J\\u000d\t$1ü\n\\u009b=NULL");
     }
@@ -92,7 +93,7 @@ final class RecordFormatTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         // when
-        new RecordFormat("%v", "", false).write(record, out);
+        new RecordFormat("%v", "", false).write(DecodedRecord.raw(record), out);
 
         // then
         assertThat(out.toByteArray()).isEqualTo(raw);
