@@ -30,10 +30,7 @@ final class AvroReader {
 
     JsonElement readAll(Schema type) throws SchemaException {
         try {
-            // Confluent's serializers write no length if the whole value is bytes.
-            JsonElement value = type.getType() == Schema.Type.BYTES
-                    ? Binaries.toJson(type, input.readAllBytes(), walk)
-                    : read(type);
+            JsonElement value = read(type);
             if (input.available() > 0) {
                 throw walk.refuse("bytes are left after the value: " + input.available());
             }

@@ -32,10 +32,6 @@ final class AvroWriter {
     private boolean inDefault;
 
     byte[] writeAll(Schema type, JsonElement value) throws SchemaException {
-        if (type.getType() == Schema.Type.BYTES) {
-            // Without a length, as Confluent's deserializers expect.
-            return bytes(type, value);
-        }
         try {
             write(type, value);
         } catch (IOException e) {

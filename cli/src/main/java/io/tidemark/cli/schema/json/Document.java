@@ -9,6 +9,7 @@ import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.cli.schema.StrictJson;
 import io.tidemark.cli.schema.Walk;
+import java.net.URI;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,7 +54,21 @@ final class Document {
     }
 
     List<String> targets() {
-        return targets.stream().filter(target -> !target.isEmpty() && !ids.contains(target)).toList();
+        return targets.stream()
+                .filter(target -> !target.isEmpty() && !ids.contains(target))
+                .map(target -> resolve(name, target))
+                .filter(target -> !target.equals(name))
+                .distinct()
+                .toList();
+    }
+
+    /** The target as it is, if either is no URI. */
+    static String resolve(String base, String target) {
+        try {
+            return URI.create(base).resolve(target).toString();
+        } catch (IllegalArgumentException e) {
+            return target;
+        }
     }
 
     private void scan(JsonElement node, Place place, long pathLength) throws SchemaException {

@@ -17,13 +17,13 @@ final class GivenSchemas extends SchemaLoader {
 
     private static final Pattern LEADING_DOTS = Pattern.compile("^(\\.{0,2}/)++");
 
-    private final AbsoluteIri rootAddress;
+    private final String rootAddress;
     private final List<Document> documents;
     private final Meter meter;
 
     GivenSchemas(Document root, List<Document> references, Meter meter) {
         super(List.of(), List.of());
-        this.rootAddress = AbsoluteIri.of(BASE).resolve(root.attribute("$id"));
+        this.rootAddress = Document.resolve(BASE, root.attribute("$id"));
         this.documents = Stream.concat(references.stream(), Stream.of(root)).toList();
         this.meter = meter;
     }
@@ -42,7 +42,7 @@ final class GivenSchemas extends SchemaLoader {
                     + (texts.isEmpty() ? "none" : "several") + " of the schema's references");
         }
         // One document can be loaded under many addresses.
-        meter.addCompiling(5_000 + 2L * texts.get(0).length());
+        meter.addCompiling(200L * documents.size() + 2L * texts.get(0).length());
         return () -> new ByteArrayInputStream(texts.get(0).getBytes(UTF_8));
     }
 
@@ -51,7 +51,7 @@ final class GivenSchemas extends SchemaLoader {
         String name = document.name();
         if (address.equals(name)
                 || address.equals(document.attribute("$id"))
-                || address.equals(rootAddress.resolve(name).toString())) {
+                || address.equals(Document.resolve(rootAddress, name))) {
             return Integer.MAX_VALUE;
         }
         String end = LEADING_DOTS.matcher(name).replaceFirst("");

@@ -38,7 +38,7 @@ public final class JsonSchema implements Schema {
         return new JsonSchema(new Document(schema, size, paths), documents);
     }
 
-    /** The other documents that its {@code $ref}s name, as written and without fragments. */
+    /** The other documents that its {@code $ref}s name, resolved against its own name and without fragments. */
     public static List<String> references(SchemaText schema) throws SchemaException {
         SchemaSize.check(schema, List.of());
         return new Document(schema, new SchemaSize(), new Walk()).targets();
