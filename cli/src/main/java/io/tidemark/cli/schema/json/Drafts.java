@@ -43,7 +43,7 @@ final class Drafts {
             case "draft-07/", "" -> Dialects.getDraft7();
             case "draft/2019-09/" -> Dialects.getDraft201909();
             case "draft/2020-12/" -> Dialects.getDraft202012();
-            default -> throw new IllegalArgumentException("the $schema " + id + " is not a known draft");
+            default -> throw new Unusable("the $schema " + id + " is not a known draft");
         };
     }
 
@@ -54,8 +54,9 @@ final class Drafts {
                 .keywords(keywords -> {
                     keywords.putAll(standard.getKeywords());
                     // The content keywords are optional, and would give unchecked text to the JDK's Base64 decoder.
-                    keywords.keySet().removeAll(Set.of("format", "contentEncoding", "contentMediaType"));
-                    keywords.replaceAll((name, keyword) -> new CountedKeyword(keyword, meter));
+                    keywords.keySet().removeAll(Set.of("contentEncoding", "contentMediaType"));
+                    keywords.replaceAll((name, keyword) ->
+                            keyword instanceof FormatKeyword ? keyword : new CountedKeyword(keyword, meter));
                 })
                 .unknownKeywordFactory((name, context) -> new CountedKeyword(new AnnotationKeyword(name), meter))
                 .formatKeywordFactory(formats -> new FormatKeyword(formats) {

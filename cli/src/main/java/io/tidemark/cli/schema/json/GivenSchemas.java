@@ -38,7 +38,7 @@ final class GivenSchemas extends SchemaLoader {
                 .distinct()
                 .toList();
         if (texts.size() != 1) {
-            throw new IllegalArgumentException("the $ref " + address.replace(BASE, "") + " names "
+            throw new Unusable("the $ref " + address.replace(BASE, "") + " names "
                     + (texts.isEmpty() ? "none" : "several") + " of the schema's references");
         }
         // One document can be loaded under many addresses.
@@ -55,6 +55,6 @@ final class GivenSchemas extends SchemaLoader {
             return Integer.MAX_VALUE;
         }
         String end = LEADING_DOTS.matcher(name).replaceFirst("");
-        return address.endsWith("/" + end) ? end.length() : 0;
+        return address.endsWith("/" + end) || address.endsWith(":" + end) ? end.length() : 0;
     }
 }

@@ -64,17 +64,25 @@ final class Meter {
         addCompiling(5 * STEPS_PER_KEYWORD);
         if (keyword.equals("enum")) {
             addHashing(argument);
+        } else if (keyword.equals("pattern")) {
+            // The library would log a pattern that fails to compile.
+            pattern(argument.asText());
         }
     }
 
     private RegularExpression compile(String source) {
         if (IGNORE_CASE.matcher(source).find()) {
             // JSON Schema has no such flag, and RE2/J folds ranges one character at a time.
-            throw new IllegalArgumentException("the pattern has the flag i: " + source);
+            throw new Unusable("the pattern has the flag i: " + source);
         }
         addCompiling(200L * source.length());
         String inRe2 = ESCAPE.matcher(source).replaceAll(escape -> escape.group(1) == null ? "$0" : "\\\\x{$1}");
-        com.google.re2j.Pattern pattern = BoundedPatterns.compile(inRe2);
+        com.google.re2j.Pattern pattern;
+        try {
+            pattern = BoundedPatterns.compile(inRe2);
+        } catch (IllegalArgumentException e) {
+            throw new Unusable(e.getMessage() + ": " + source);
+        }
         addCompiling(20L * pattern.programSize());
         return text -> {
             add(STEPS_PER_KEYWORD + (text.length() + 1L) * pattern.programSize());
@@ -109,7 +117,7 @@ final class Meter {
 
     private static void requireWithinLimit(long count) {
         if (count > Limits.MAX_STEPS) {
-            throw new IllegalArgumentException("too complex: it takes more than " + Limits.MAX_STEPS + " steps");
+            throw new Unusable("too complex: it takes more than " + Limits.MAX_STEPS + " steps");
         }
     }
 
@@ -131,7 +139,7 @@ final class Meter {
             field = location;
             long depth = context.getEvaluationSchema().size();
             if (depth > MAX_SCHEMA_DEPTH) {
-                throw new IllegalArgumentException("the schema refers to itself without end, or is nested too deeply");
+                throw new Unusable("the schema refers to itself without end, or is nested too deeply");
             }
             add(ownSteps + (compares ? deepWeight(node) : weight(node)));
             if (context.isUnevaluatedItemsPresent() || context.isUnevaluatedPropertiesPresent()) {
@@ -140,6 +148,9 @@ final class Meter {
             }
             if (getKeyword().equals("uniqueItems")) {
                 addHashing(node);
+            } else if (getKeyword().equals("format")) {
+                // A parser that fails fills a stack trace.
+                add(10 * (depth + weight(node)));
             }
             // For multipleOf the library would round an integer to a double.
             boolean needsDecimal = node.isIntegralNumber() && getKeyword().equals("multipleOf");

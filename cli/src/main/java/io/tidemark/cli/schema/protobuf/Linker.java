@@ -12,6 +12,7 @@ import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.Walk;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,13 +74,15 @@ final class Linker {
         }
     }
 
-    /** Without extensions and declared defaults, which the JSON does not show. */
+    /** With its fields ordered by number, and without extensions and declared defaults, which the JSON does not show. */
     private DescriptorProto reduced(String scope, DescriptorProto source) throws SchemaException {
         String name = declare(scope, source.getName());
         long scopes = name.chars().filter(c -> c == '.').count();
-        DescriptorProto.Builder message = source.toBuilder().clearExtension();
-        for (int i = 0; i < source.getFieldCount(); i++) {
-            FieldDescriptorProto field = source.getField(i);
+        DescriptorProto.Builder message = source.toBuilder().clearExtension().clearField();
+        List<FieldDescriptorProto> fields = source.getFieldList().stream()
+                .sorted(Comparator.comparingInt(FieldDescriptorProto::getNumber))
+                .toList();
+        for (FieldDescriptorProto field : fields) {
             declare(name, field.getName());
             SchemaSize.checkName(Math.max(field.getTypeName().length(), field.getJsonName().length()));
             if (field.getNumber() > MAX_FIELD_NUMBER) {
@@ -87,7 +90,7 @@ final class Linker {
             }
             // A type's name is looked up in each enclosing scope of each file.
             work.addSteps(field.hasTypeName() ? scopes * (32 + linked.size() / 2) : 0);
-            message.setField(i, field.toBuilder().clearDefaultValue());
+            message.addField(field.toBuilder().clearDefaultValue());
         }
         for (OneofDescriptorProto oneof : source.getOneofDeclList()) {
             declare(name, oneof.getName());
@@ -96,7 +99,7 @@ final class Linker {
         for (int i = 0; i < source.getNestedTypeCount(); i++) {
             message.setNestedType(i, reduced(name, source.getNestedType(i)));
         }
-        if (source.getOptions().getMapEntry() && !isKeyAndValue(source.getFieldList())) {
+        if (source.getOptions().getMapEntry() && !isKeyAndValue(fields)) {
             throw new SchemaException("not a valid Protobuf schema: " + name + " is not a map's key and value");
         }
         return message.build();

@@ -8,7 +8,6 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.cli.schema.Schema;
@@ -167,9 +166,7 @@ public final class ProtoFile {
 
         @Override
         public byte[] encode(JsonElement value) throws SchemaException {
-            DynamicMessage message = new ProtoWriter(types).message(type, value);
-            new Walk().addSize(message.getSerializedSize());
-            return message.toByteArray();
+            return new ProtoWriter(types).writeAll(type, value);
         }
     }
 }

@@ -25,7 +25,6 @@ import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.text.internal.Base64Text;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -112,10 +111,7 @@ final class ProtoText {
         }
         source.getFields().forEach(field -> addField(message, field));
         source.getGroups().forEach(group -> addGroup(message, group));
-        List<FieldDescriptorProto> byNumber = message.getFieldList().stream()
-                .sorted(Comparator.comparingInt(FieldDescriptorProto::getNumber))
-                .toList();
-        return message.clearField().addAllField(byNumber).build();
+        return message.build();
     }
 
     private FieldDescriptorProto.Builder addField(DescriptorProto.Builder message, FieldElement source) {

@@ -1,24 +1,25 @@
 package io.tidemark.cli.schema.protobuf;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.cli.schema.Scalars;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.Walk;
 import io.tidemark.text.internal.Base64Text;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,11 +28,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Builds one Protobuf message from JSON. */
+/** Writes one Protobuf message from JSON. */
 final class ProtoWriter {
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*+)(\\.[0-9]++)?([eE][-+]?[0-9]++)?");
-    private static final int STEPS_PER_MESSAGE = 60;
-    private static final int STEPS_PER_UNKNOWN_BYTE = 20;
+    private static final int STEPS_PER_MESSAGE = 30;
+    private static final int COPIED_BYTES_PER_STEP = 16;
 
     private final Map<String, Descriptor> types;
     private final Walk walk = new Walk();
@@ -40,18 +41,34 @@ final class ProtoWriter {
         this.types = types;
     }
 
-    DynamicMessage message(Descriptor type, JsonElement value) throws SchemaException {
+    byte[] writeAll(Descriptor type, JsonElement value) throws SchemaException {
+        try {
+            ByteString bytes = message(type, value);
+            new Walk().addSize(bytes.size());
+            return bytes.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ByteString message(Descriptor type, JsonElement value) throws IOException, SchemaException {
         walk.addSteps(STEPS_PER_MESSAGE + 4L * type.getFields().size());
         WellKnown form = WellKnown.of(type);
         Map<String, JsonElement> rest = new LinkedHashMap<>(form.toFields(value, walk).asMap());
-        DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         if (form == WellKnown.ANY) {
-            return rest.isEmpty() ? message.buildPartial() : any(type, rest);
+            return rest.isEmpty() ? ByteString.EMPTY : any(type, rest);
         }
+        WireOutput message = new WireOutput();
+        Map<OneofDescriptor, String> chosen = new HashMap<>();
+        // In the order of their numbers, as other writers do: a key's bytes choose its partition.
         for (FieldDescriptor field : type.getFields()) {
             JsonElement given = take(field, rest);
             if (given != null && (!given.isJsonNull() || WellKnown.holdsNull(field))) {
                 walk.enter(field.getName());
+                OneofDescriptor oneof = field.getContainingOneof();
+                if (oneof != null && chosen.putIfAbsent(oneof, field.getName()) != null) {
+                    throw walk.refuse("the oneof " + oneof.getName() + " already has " + chosen.get(oneof));
+                }
                 set(message, field, given);
                 walk.leave();
             } else if (field.isRequired()) {
@@ -59,13 +76,10 @@ final class ProtoWriter {
             }
         }
         JsonElement unknown = rest.remove(ProtoReader.UNKNOWN);
-        if (unknown != null) {
-            message.setUnknownFields(unknown(type, unknown));
-        }
         if (!rest.isEmpty()) {
             throw refuse(rest.keySet().iterator().next(), type.getFullName() + " has no such field");
         }
-        return message.buildPartial();
+        return finish(message).concat(unknown == null ? ByteString.EMPTY : unknown(type, unknown));
     }
 
     private @Nullable JsonElement take(FieldDescriptor field, Map<String, JsonElement> rest) throws SchemaException {
@@ -80,7 +94,7 @@ final class ProtoWriter {
         return rest.remove(alias);
     }
 
-    private DynamicMessage any(Descriptor type, Map<String, JsonElement> rest) throws SchemaException {
+    private ByteString any(Descriptor type, Map<String, JsonElement> rest) throws IOException, SchemaException {
         walk.enter(WellKnown.TYPE);
         String url = Scalars.string(rest.getOrDefault(WellKnown.TYPE, JsonNull.INSTANCE), walk);
         rest.remove(WellKnown.TYPE);
@@ -91,7 +105,7 @@ final class ProtoWriter {
         walk.leave();
         JsonObject fields = new JsonObject();
         rest.forEach(fields::add);
-        DynamicMessage content;
+        ByteString content;
         if (WellKnown.of(packed) == WellKnown.NONE) {
             content = message(packed, fields);
         } else if (rest.keySet().equals(Set.of("value"))) {
@@ -101,84 +115,87 @@ final class ProtoWriter {
         } else {
             throw walk.refuse("expected only @type and value for a " + packed.getFullName());
         }
-        // Each enclosing Any copies these bytes again.
-        walk.addSteps(content.getSerializedSize() / 8);
-        return DynamicMessage.newBuilder(type)
-                .setField(type.findFieldByNumber(1), url)
-                .setField(type.findFieldByNumber(2), content.toByteString())
-                .buildPartial();
+        return pair(type, ByteString.copyFromUtf8(url), content);
     }
 
-    private UnknownFieldSet unknown(Descriptor type, JsonElement value) throws SchemaException {
+    /** An Any or a map's entry. */
+    private ByteString pair(Descriptor type, Object first, Object second) throws IOException, SchemaException {
+        WireOutput message = new WireOutput();
+        message.write(type.findFieldByNumber(1), first);
+        message.write(type.findFieldByNumber(2), second);
+        return finish(message);
+    }
+
+    /** Each enclosing message copies the bytes again. */
+    private ByteString finish(WireOutput message) throws IOException, SchemaException {
+        ByteString bytes = message.finish();
+        walk.addSteps(bytes.size() / COPIED_BYTES_PER_STEP);
+        return bytes;
+    }
+
+    private ByteString unknown(Descriptor type, JsonElement value) throws SchemaException {
         walk.enter(ProtoReader.UNKNOWN);
         ByteString bytes = bytes(value);
-        walk.addSteps((long) STEPS_PER_UNKNOWN_BYTE * bytes.size());
         if (new WireFields(type, List.of(bytes), walk).unknown().size() != bytes.size()) {
             throw walk.refuse("holds a field that " + type.getFullName() + " declares");
         }
-        try {
-            UnknownFieldSet fields = UnknownFieldSet.parseFrom(bytes);
-            walk.leave();
-            return fields;
-        } catch (InvalidProtocolBufferException e) {
-            throw WireFields.malformed(walk);
-        }
+        walk.leave();
+        return bytes;
     }
 
-    private void set(DynamicMessage.Builder message, FieldDescriptor field, JsonElement value) throws SchemaException {
-        OneofDescriptor oneof = field.getContainingOneof();
-        if (oneof != null && message.hasOneof(oneof)) {
-            throw walk.refuse("the oneof " + oneof.getName() + " already has "
-                    + message.getOneofFieldDescriptor(oneof).getName());
-        }
+    private void set(WireOutput message, FieldDescriptor field, JsonElement value) throws IOException, SchemaException {
         if (field.isMapField()) {
-            setMap(message, field, walk.object(value));
+            message.writeAll(field, entries(field.getMessageType(), walk.object(value)));
         } else if (field.isRepeated()) {
-            JsonArray array = walk.array(value);
-            for (int i = 0; i < array.size(); i++) {
-                walk.enter(i);
-                message.addRepeatedField(field, single(field, array.get(i)));
+            List<Object> items = new ArrayList<>();
+            for (JsonElement item : walk.array(value)) {
+                walk.enter(items.size());
+                items.add(single(field, item));
                 walk.leave();
             }
+            message.writeAll(field, items);
         } else {
-            message.setField(field, single(field, value));
+            Object content = single(field, value);
+            if (field.hasPresence() || !(content.equals(0L) || content.equals(ByteString.EMPTY))) {
+                message.write(field, content);
+            }
         }
     }
 
-    private void setMap(DynamicMessage.Builder message, FieldDescriptor field, JsonObject map) throws SchemaException {
-        FieldDescriptor keyField = field.getMessageType().findFieldByNumber(1);
-        FieldDescriptor valueField = field.getMessageType().findFieldByNumber(2);
-        Set<Object> keys = new HashSet<>();
+    private List<Object> entries(Descriptor type, JsonObject map) throws IOException, SchemaException {
+        FieldDescriptor keyField = type.findFieldByNumber(1);
+        List<Object> entries = new ArrayList<>();
+        Set<Long> numbers = new HashSet<>();
         for (String name : map.keySet()) {
             walk.enter(name);
             walk.addSteps(STEPS_PER_MESSAGE);
             boolean isBoolean =
                     keyField.getType() == FieldDescriptor.Type.BOOL && (name.equals("true") || name.equals("false"));
-            Object key = isBoolean ? Boolean.valueOf(name) : single(keyField, new JsonPrimitive(name));
-            if (!keys.add(key)) {
+            Object key = single(keyField, isBoolean ? new JsonPrimitive(name.equals("true")) : new JsonPrimitive(name));
+            if (key instanceof Long number && !numbers.add(number)) {
                 throw walk.refuse("occurs twice");
             }
-            DynamicMessage entry = DynamicMessage.newBuilder(field.getMessageType())
-                    .setField(keyField, key)
-                    .setField(valueField, single(valueField, map.get(name)))
-                    .buildPartial();
-            message.addRepeatedField(field, entry);
+            entries.add(pair(type, key, single(type.findFieldByNumber(2), map.get(name))));
             walk.leave();
         }
+        return entries;
     }
 
-    private Object single(FieldDescriptor field, JsonElement value) throws SchemaException {
+    /** As {@link WireOutput#write} takes it. */
+    private Object single(FieldDescriptor field, JsonElement value) throws IOException, SchemaException {
         return switch (field.getType()) {
-            case DOUBLE -> Scalars.floating(unquoted(value), false, walk);
-            case FLOAT -> (float) Scalars.floating(unquoted(value), true, walk);
-            case BOOL -> Scalars.bool(value, walk);
-            case INT32, SINT32, SFIXED32 -> (int) Scalars.integer(unquoted(value), 32, true, walk);
-            case UINT32, FIXED32 -> (int) Scalars.integer(unquoted(value), 32, false, walk);
-            case INT64, SINT64, SFIXED64 -> Scalars.integer(unquoted(value), 64, true, walk);
+            case DOUBLE -> Double.doubleToLongBits(Scalars.floating(unquoted(value), false, walk));
+            case FLOAT -> (long) Float.floatToIntBits((float) Scalars.floating(unquoted(value), true, walk));
+            case BOOL -> Scalars.bool(value, walk) ? 1L : 0L;
+            case INT32, SFIXED32 -> Scalars.integer(unquoted(value), 32, true, walk);
+            case UINT32, FIXED32 -> Scalars.integer(unquoted(value), 32, false, walk);
+            case SINT32 -> CodedOutputStream.encodeZigZag64(Scalars.integer(unquoted(value), 32, true, walk));
+            case INT64, SFIXED64 -> Scalars.integer(unquoted(value), 64, true, walk);
             case UINT64, FIXED64 -> Scalars.integer(unquoted(value), 64, false, walk);
-            case STRING -> Scalars.string(value, walk);
+            case SINT64 -> CodedOutputStream.encodeZigZag64(Scalars.integer(unquoted(value), 64, true, walk));
+            case STRING -> ByteString.copyFromUtf8(Scalars.string(value, walk));
             case BYTES -> bytes(value);
-            case ENUM -> symbol(field.getEnumType(), value);
+            case ENUM -> (long) symbol(field.getEnumType(), value).getNumber();
             case MESSAGE, GROUP -> message(field.getMessageType(), value);
         };
     }
