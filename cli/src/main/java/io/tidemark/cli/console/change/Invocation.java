@@ -73,6 +73,16 @@ public record Invocation(List<String> command, List<String> arguments, List<Stri
         }
         return Escapes.visible(word).equals(word)
                 ? Escapes.shellWord(word)
-                : "$'" + HexFormat.of().withPrefix("\\x").formatHex(word.getBytes(StandardCharsets.UTF_8)) + "'";
+                : word.codePoints().mapToObj(Invocation::escaped).collect(Collectors.joining("", "$'", "'"));
+    }
+
+    private static String escaped(int character) {
+        String text = Character.toString(character);
+        if (character >= ' ' && character <= '~' && "'\\!".indexOf(character) < 0) {
+            return text;
+        }
+        return character == '\n'
+                ? "\\n"
+                : HexFormat.of().withPrefix("\\x").formatHex(text.getBytes(StandardCharsets.UTF_8));
     }
 }

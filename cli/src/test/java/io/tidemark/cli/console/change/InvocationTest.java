@@ -45,6 +45,7 @@ final class InvocationTest {
                 "a=b,c",
                 "grüße 😀",
                 "line\nfeed",
+                "\tab\\n äb !! $(echo x)",
                 "a" + (char) 0x202e + "'b");
     }
 
@@ -101,6 +102,12 @@ final class InvocationTest {
                 .isEqualTo(String.join("\0", invocation.words()) + "\0");
         assertThat(bash.waitFor()).isZero();
         assertThat(invocation.line()).as("what a page would write out").doesNotContainPattern("[\\p{Cc}\\p{Cf}]");
+    }
+
+    @Test
+    void shouldKeepAValueOfSeveralLinesReadable() {
+        assertThat(Invocation.of("produce").option("--value", "{\n \"id\": 7\n}").line())
+                .isEqualTo("tidemark produce $'--value={\\n \"id\": 7\\n}'");
     }
 
     @Test
