@@ -1,6 +1,7 @@
 package io.tidemark.cli.console;
 
 import com.google.gson.JsonObject;
+import io.tidemark.cli.console.access.AccessPages;
 import io.tidemark.cli.console.autopilot.AutopilotPage;
 import io.tidemark.cli.console.change.Changes;
 import io.tidemark.cli.console.change.CommandRunner;
@@ -21,6 +22,8 @@ import io.tidemark.cli.console.web.Assets;
 import io.tidemark.cli.console.web.Routes;
 import io.tidemark.cli.console.web.WebServer;
 import io.tidemark.cli.profile.ProfileOptions;
+import io.tidemark.cli.serde.SchemaOptions;
+import io.tidemark.cli.serde.Serdes;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.CommandLines;
@@ -74,6 +77,9 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Mixin
     private ReportOption output = new ReportOption();
 
+    @Mixin
+    private SchemaOptions schemas = new SchemaOptions();
+
     @Option(names = "--port", paramLabel = "PORT", description = "port on 127.0.0.1; default: any free one")
     private int port;
 
@@ -88,15 +94,16 @@ public final class ConsoleCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, "--port must be from 0 to " + MAX_PORT + ", not " + port);
         }
         Terminals.disown();
-        return cluster.talk(this::serve);
+        Serdes serdes = schemas.open();
+        return cluster.talk(admin -> serve(admin, serdes));
     }
 
-    private int serve(Admin admin) {
+    private int serve(Admin admin, Serdes serdes) {
         Metadata first = cluster.answer("cannot describe the cluster", admin.describeLiveBrokers());
         ProfileOptions.Connection connection = ProfileOptions.connection(spec);
         try (Sampling sampling = new Sampling(new SystemClock(), joined(cluster.bootstrap()))) {
             Context context = context(admin, first, sampling, connection.options());
-            addSections(context);
+            addSections(context, serdes);
             String name = connection.profile().orElse(cluster.bootstrap().get(0).toString());
             listen(new Site(context, name, first.clusterId()));
         }
@@ -127,15 +134,16 @@ public final class ConsoleCommand implements Callable<Integer> {
         return brokers.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     }
 
-    private static void addSections(Context context) {
+    private void addSections(Context context, Serdes serdes) {
         Assets.addTo(context.routes());
         ClusterPage.addTo(context);
         TopicPages.addTo(context);
-        RecordPages.addTo(context);
+        RecordPages.addTo(context, schemas, serdes);
         GroupPages.addTo(context);
         TransactionPage.addTo(context);
         MirrorPage.addTo(context);
         ClientPage.addTo(context);
+        AccessPages.addTo(context);
         MovePages.addTo(context);
         AutopilotPage.addTo(context);
     }

@@ -207,7 +207,7 @@ final class ConsumerSource implements Source {
                 Part part = unfinished.get(polled.partition());
                 if (part == null) {
                     unwantedBytes += Math.max(MIN_UNWANTED_BYTES, Match.sizeOf(polled.record()));
-                } else if (polled.offset() >= part.range().end() || !part.sink().test(polled.record())) {
+                } else if (polled.offset() >= part.range().end() || !part.sink().test(polled)) {
                     satisfied = polled.partition();
                 }
             }

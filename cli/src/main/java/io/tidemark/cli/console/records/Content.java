@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param summary on one line
  * @param cut says how much is shown; empty if all is
  */
-record Content(Kind kind, String size, String summary, List<Line> lines, String cut) {
+record Content(Kind kind, String summary, List<Line> lines, String cut) {
     private static final int SUMMARY_LENGTH = 200;
     private static final int BYTES_PER_LINE = 16;
     private static final HexFormat HEX = HexFormat.ofDelimiter(" ");
@@ -38,7 +38,7 @@ record Content(Kind kind, String size, String summary, List<Line> lines, String 
 
     static Content of(@Nullable Preview preview) {
         if (preview == null || preview.sizeBytes() == 0) {
-            return new Content(preview == null ? Kind.NULL : Kind.EMPTY, "", "", List.of(), "");
+            return new Content(preview == null ? Kind.NULL : Kind.EMPTY, "", List.of(), "");
         }
         String text = preview.text().orElse(null);
         if (text == null) {
@@ -54,7 +54,6 @@ record Content(Kind kind, String size, String summary, List<Line> lines, String 
     private static Content of(Preview preview, Kind kind, String summary, List<Line> lines) {
         return new Content(
                 kind,
-                Units.bytes(preview.sizeBytes()),
                 preview.isCut() ? summary + "…" : summary,
                 lines,
                 preview.isCut() ? "Only the first " + Units.bytes(preview.head().remaining()) + " are shown." : "");
@@ -86,7 +85,7 @@ record Content(Kind kind, String size, String summary, List<Line> lines, String 
 
     /** With a summary that fits into a row. */
     Content abridged() {
-        return new Content(kind, size, Preview.shortened(summary, SUMMARY_LENGTH), lines, cut);
+        return new Content(kind, Preview.shortened(summary, SUMMARY_LENGTH), lines, cut);
     }
 
     String kindName() {

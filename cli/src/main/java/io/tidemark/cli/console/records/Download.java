@@ -5,13 +5,11 @@ import io.tidemark.cli.console.web.Response;
 import io.tidemark.cli.records.ConsumeRun.Range;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.OffsetOutOfRangeException;
 import io.tidemark.record.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The whole key or value of one record, which is read again for it. */
 final class Download {
-    private static final int WRITE_BYTES = 64 << 10;
-
     private Download() {}
 
     /** @param request has {@code part}, and {@code id} if the topic must be the one with that id */
@@ -38,7 +34,8 @@ final class Download {
         AtomicReference<@Nullable ByteBuffer> content = new AtomicReference<>();
         Range range = plan.ranges().get(partition);
         if (range != null && !range.isEmpty()) {
-            Predicate<LogRecord> sink = record -> {
+            Predicate<ConsumerRecord> sink = polled -> {
+                LogRecord record = polled.record();
                 ByteBuffer bytes = part.equals("key") ? record.key() : record.value();
                 content.set(bytes == null ? null : offHeap(bytes));
                 return false;
@@ -59,7 +56,8 @@ final class Download {
         return Response.download(query.topic() + "-" + partition + "-" + offset + "." + part, found);
     }
 
-    private static void read(Source source, String topicId, int partition, Range range, Predicate<LogRecord> sink) {
+    private static void read(
+            Source source, String topicId, int partition, Range range, Predicate<ConsumerRecord> sink) {
         try {
             source.read(topicId, List.of(new Source.Part(partition, range, sink)), () -> true);
         } catch (OffsetOutOfRangeException e) {
@@ -67,27 +65,12 @@ final class Download {
         }
     }
 
-    /**
-     * A browser may take minutes for a response, and there may be many at once. So the bytes wait in a mapped file, which only its owner
-     * can read and which is deleted before this returns.
-     */
     private static ByteBuffer offHeap(ByteBuffer bytes) {
-        try (FileChannel file = FileChannel.open(
-                Files.createTempFile("tidemark-download", null),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE)) {
-            // In pieces, because the channel copies what it is given into direct memory, and keeps that.
-            int at = bytes.position();
-            while (at < bytes.limit()) {
-                at += file.write(bytes.slice(at, Math.min(WRITE_BYTES, bytes.limit() - at)));
-            }
-            return file.map(FileChannel.MapMode.READ_ONLY, 0, bytes.remaining());
+        try (Spool spool = new Spool(bytes.remaining())) {
+            spool.write(bytes);
+            return spool.content();
         } catch (IOException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    "cannot write the download to a temporary file: " + e,
-                    "make room in " + System.getProperty("java.io.tmpdir"));
+            throw Spool.failure(e);
         }
     }
 }

@@ -1,10 +1,14 @@
 package io.tidemark.cli.console.records;
 
+import io.tidemark.cli.serde.Decoded;
+import io.tidemark.cli.serde.DecodedRecord;
+import io.tidemark.cli.serde.FieldFilter;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +16,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which records match: those that meet all conditions. It copies no bytes, except a short key or header that it compares as JSON. Immutable. */
+/**
+ * Which records match: those that meet all conditions. These are tested in three steps, so that no more is decoded than needed. A search for
+ * a key, a header or a text copies no stored bytes, except a short key or header that it compares as JSON. Immutable.
+ */
 final class Filter {
     /** With 0x, or as a page shows bytes. */
     private static final Pattern HEX = Pattern.compile("0x(?:\\p{XDigit}{2})++|\\p{XDigit}{2}(?: \\p{XDigit}{2})*+");
@@ -22,10 +29,17 @@ final class Filter {
 
     private static final int MAX_JSON_BYTES = 4 * Query.MAX_FIELD_LENGTH;
 
-    private final List<Predicate<LogRecord>> conditions;
+    // Each is null if there is no such condition.
+    private final @Nullable Predicate<@Nullable ByteBuffer> isKey;
+    private final @Nullable Predicate<Header> isHeader;
+    private final @Nullable Predicate<@Nullable ByteBuffer> hasText;
+    private final @Nullable FieldFilter field;
 
-    private Filter(List<Predicate<LogRecord>> conditions) {
-        this.conditions = conditions;
+    private Filter(String key, String header, String text, String field) {
+        this.isKey = key.isEmpty() ? null : equalTo(key);
+        this.isHeader = header.isEmpty() ? null : header(header);
+        this.hasText = text.isEmpty() ? null : containing(text);
+        this.field = field.isBlank() ? null : field(field);
     }
 
     /**
@@ -34,22 +48,18 @@ final class Filter {
      * @param key the whole key; {@code 0x0aff} and {@code 0a ff} also match those two bytes, and JSON however it is indented
      * @param header a name, or name=value with the whole value
      * @param text a part of the key, of the value or of a header's value
+     * @param field as for {@code consume --where}
      */
-    static Filter of(String key, String header, String text) {
-        List<Predicate<LogRecord>> conditions = new ArrayList<>();
-        if (!key.isEmpty()) {
-            Predicate<@Nullable ByteBuffer> isKey = equalTo(key);
-            conditions.add(record -> isKey.test(record.key()));
+    static Filter of(String key, String header, String text, String field) {
+        return new Filter(key, header, text, field);
+    }
+
+    private static FieldFilter field(String condition) {
+        try {
+            return FieldFilter.parse(condition.strip());
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, "field: " + e.getMessage());
         }
-        if (!header.isEmpty()) {
-            Predicate<Header> isHeader = header(header);
-            conditions.add(record -> record.headers().stream().anyMatch(isHeader));
-        }
-        if (!text.isEmpty()) {
-            Predicate<@Nullable ByteBuffer> part = containing(text);
-            conditions.add(record -> contains(record, part));
-        }
-        return new Filter(conditions);
     }
 
     private static Predicate<Header> header(String wanted) {
@@ -86,25 +96,38 @@ final class Filter {
         return bytes -> exact.isIn(bytes) || decoded.isIn(bytes);
     }
 
-    private static boolean contains(LogRecord record, Predicate<@Nullable ByteBuffer> part) {
+    private static boolean contains(DecodedRecord decoded, Predicate<@Nullable ByteBuffer> part) {
+        LogRecord record = decoded.source().record();
         for (Header header : record.headers()) {
             if (part.test(header.value())) {
                 return true;
             }
         }
-        return part.test(record.key()) || part.test(record.value());
+        return part.test(Shown.bytes(record.key(), decoded.key()))
+                || part.test(Shown.bytes(record.value(), decoded.value()));
     }
 
     boolean matchesAll() {
-        return conditions.isEmpty();
+        return isKey == null && isHeader == null && hasText == null && field == null;
     }
 
-    boolean matches(LogRecord record) {
-        for (Predicate<LogRecord> condition : conditions) {
-            if (!condition.test(record)) {
-                return false;
-            }
-        }
-        return true;
+    boolean matchesHeaders(LogRecord record) {
+        return isHeader == null || record.headers().stream().anyMatch(isHeader);
+    }
+
+    /** As it is stored, or as it is decoded. */
+    boolean matchesKey(LogRecord record, Decoded key) {
+        return isKey == null
+                || isKey.test(record.key())
+                || (key instanceof Decoded.Value && isKey.test(Shown.bytes(record.key(), key)));
+    }
+
+    boolean matchesContent(DecodedRecord record) {
+        return (hasText == null || contains(record, hasText)) && (field == null || field.matches(record));
+    }
+
+    /** Whether it looks for a field in bytes that have none that it can read. */
+    boolean findsNoFieldsIn(DecodedRecord record) {
+        return field != null && field.cannotRead(record);
     }
 }

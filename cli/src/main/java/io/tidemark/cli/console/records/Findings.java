@@ -19,7 +19,8 @@ record Findings(
         long bytes,
         double share,
         List<String> notes,
+        Undecoded undecoded,
         boolean isDone,
         @Nullable Plan nextPage) {
-    static final Findings NONE = new Findings("", List.of(), 0, 0, 0, List.of(), false, null);
+    static final Findings NONE = new Findings("", List.of(), 0, 0, 0, List.of(), Undecoded.NONE, false, null);
 }

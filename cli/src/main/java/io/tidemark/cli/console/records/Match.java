@@ -1,5 +1,7 @@
 package io.tidemark.cli.console.records;
 
+import io.tidemark.cli.serde.DecodedRecord;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
@@ -18,10 +20,11 @@ record Match(
         long offset,
         long timestampMs,
         long sizeBytes,
-        @Nullable Preview key,
-        @Nullable Preview value,
+        Shown key,
+        Shown value,
         List<HeaderPreview> headers,
-        int headerCount) {
+        int headerCount,
+        @Nullable DeadLetter deadLetter) {
     /**
      * How much is kept.
      *
@@ -34,7 +37,9 @@ record Match(
 
     record HeaderPreview(String name, @Nullable Preview value) {}
 
-    static Match of(int partition, LogRecord record, Limits limits) {
+    static Match of(DecodedRecord decoded, Limits limits) {
+        TopicPartition partition = decoded.source().partition();
+        LogRecord record = decoded.source().record();
         List<HeaderPreview> headers = record.headers().stream()
                 .limit(limits.headers())
                 .map(header -> new HeaderPreview(
@@ -42,14 +47,15 @@ record Match(
                         Preview.of(header.value(), limits.fieldBytes())))
                 .toList();
         return new Match(
-                partition,
+                partition.partition(),
                 record.offset(),
                 record.timestampMs(),
                 sizeOf(record),
-                Preview.of(record.key(), limits.fieldBytes()),
-                Preview.of(record.value(), limits.valueBytes()),
+                Shown.of(record.key(), decoded.key(), limits.fieldBytes()),
+                Shown.of(record.value(), decoded.value(), limits.valueBytes()),
                 headers,
-                record.headers().size());
+                record.headers().size(),
+                DeadLetter.of(partition.topic(), record));
     }
 
     static long sizeOf(LogRecord record) {

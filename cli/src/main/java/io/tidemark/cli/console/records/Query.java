@@ -25,7 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param start the lowest offset that is wanted
  */
 record Query(
-        String topic, @Nullable Integer partition, From from, StartOffset start, Filter filter, Isolation isolation) {
+        String topic,
+        @Nullable Integer partition,
+        From from,
+        StartOffset start,
+        Filter filter,
+        Decoders decoders,
+        Isolation isolation) {
     /** Matches on a page, and those that a live tail keeps. */
     static final int MAX_MATCHES = 50;
 
@@ -33,8 +39,9 @@ record Query(
     static final int MAX_FIELD_LENGTH = 1_024;
 
     /** The fields of the form, which are also the parameters of the page. */
-    static final List<String> FIELDS =
-            List.of("topic", "partition", "from", "offset", "time", "key", "header", "text", "uncommitted");
+    static final List<String> FIELDS = List.of(
+            "topic", "partition", "from", "offset", "time", "key", "header", "text", "field", Decoders.KEYS,
+            Decoders.VALUES, "uncommitted");
 
     /** The values of the field {@code from}. */
     enum From {
@@ -61,7 +68,7 @@ record Query(
     }
 
     /** @throws CommandFailure that names the field that is wrong */
-    static Query of(Request request, Clock clock) {
+    static Query of(Request request, Decoders decoders, Clock clock) {
         for (String field : FIELDS) {
             if (request.text(field).length() > MAX_FIELD_LENGTH) {
                 throw invalid(field + " has more than " + Units.count(MAX_FIELD_LENGTH) + " characters");
@@ -75,7 +82,8 @@ record Query(
                 from == From.RECORD || !request.text("partition").isBlank() ? partition(request) : null,
                 from,
                 start(request, from, clock),
-                Filter.of(request.text("key"), request.text("header"), request.text("text")),
+                Filter.of(request.text("key"), request.text("header"), request.text("text"), request.text("field")),
+                decoders,
                 request.flag("uncommitted") ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED);
     }
 
@@ -115,13 +123,22 @@ record Query(
         return new CommandFailure(ExitCode.USAGE, message);
     }
 
-    /** Timestamps need not rise with offsets, so records from before the wanted time may follow the first that is not. */
-    boolean matches(LogRecord record) {
+    /**
+     * By what needs no decoding. Timestamps need not rise with offsets, so records from before the wanted time may follow the first that is
+     * not.
+     */
+    boolean mayMatch(LogRecord record) {
         boolean isTooOld = from == From.TIME
                 && record.timestampMs() != RecordBatchBuilder.NO_TIMESTAMP
                 && record.timestampMs()
                         < Objects.requireNonNull(start.position()).timestampMs();
-        return !isTooOld && filter.matches(record);
+        return !isTooOld && filter.matchesHeaders(record);
+    }
+
+    /** For records that are known to match. */
+    Query unfiltered() {
+        StartOffset earliest = new StartOffset(LogPosition.EARLIEST, -1);
+        return new Query(topic, partition, From.START, earliest, Filter.of("", "", "", ""), decoders, isolation);
     }
 
     boolean isNewestFirst() {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class Reading {
     static final Duration TAIL_PERIOD = Duration.ofMillis(500);
 
+    /** So that a search ends even if the registry keeps failing and recovering. */
+    static final int MAX_RESTARTS = 10;
+
     private final Query query;
     private final Tail tail = new Tail();
     private final SortedSet<Integer> skipped = new TreeSet<>();
@@ -28,6 +31,8 @@ final class Reading {
     private @Nullable Plan plan;
 
     private Scan scan;
+    private Selector selector;
+    private int restarts;
 
     /** Of a live tail's earlier rounds. */
     private List<Match> earlier = List.of();
@@ -41,11 +46,14 @@ final class Reading {
     Reading(Query query, @Nullable Plan plan) {
         this.query = query;
         this.plan = plan;
+        this.selector = new Selector(query);
         this.scan = new Scan(query, plan == null ? new TreeMap<>() : plan.ranges());
     }
 
     /** Returns how long to pause before the next step. */
     Duration step(Source source, BooleanSupplier isWanted) {
+        selector.awaitRegistry();
+        restartIfRegistryIsBack();
         boolean isExtentDue = needsExtent;
         // Stays set if the step fails: the topic may be gone, or a partition offline.
         needsExtent = true;
@@ -56,6 +64,27 @@ final class Reading {
         }
         needsExtent = isTail() && scan.isDone();
         return needsExtent ? TAIL_PERIOD : Duration.ZERO;
+    }
+
+    /** Starts over if records that it has passed can now be decoded, and returns whether it did. Does not wait. */
+    boolean restartIfRegistryIsBack() {
+        Selector.Outage outage = selector.outage();
+        if (plan == null
+                || outage == null
+                || restarts == MAX_RESTARTS
+                || !query.decoders().haveRecoveredFor(outage.probe())) {
+            return false;
+        }
+        restarts++;
+        selector = new Selector(query);
+        scan = new Scan(query, isTail() ? new TreeMap<>() : plan.ranges());
+        tail.rewind();
+        earlier = List.of();
+        skipped.clear();
+        needsExtent = true;
+        records = 0;
+        bytes = 0;
+        return true;
     }
 
     private void take(Extent extent) {
@@ -86,7 +115,7 @@ final class Reading {
         long recordsBefore = windows.stream().mapToLong(Window::records).sum();
         long bytesBefore = windows.stream().mapToLong(Window::bytes).sum();
         List<Source.Part> parts = windows.stream()
-                .map(window -> new Source.Part(window.partition(), window.unread(), window::add))
+                .map(window -> window.part(selector))
                 .toList();
         try {
             source.read(topicId, parts, isWanted).forEach(scan::skipTo);
@@ -112,8 +141,21 @@ final class Reading {
         boolean isDone = !isTail() && scan.isDone();
         SortedMap<Integer, Range> rest = isDone ? scan.rest() : new TreeMap<>();
         Plan nextPage = rest.isEmpty() ? null : new Plan(plan.topicId(), rest, List.copyOf(notes));
+        Undecoded undecoded = selector.undecoded();
+        notes.addAll(undecoded.notes());
+        if (selector.outage() != null && restarts < MAX_RESTARTS) {
+            notes.add("The search starts again by itself when the registry is back.");
+        }
         return new Findings(
-                plan.topicId(), matches(), records, bytes, scan.share(), List.copyOf(notes), isDone, nextPage);
+                plan.topicId(),
+                matches(),
+                records,
+                bytes,
+                scan.share(),
+                List.copyOf(notes),
+                undecoded,
+                isDone,
+                nextPage);
     }
 
     private List<Match> matches() {

@@ -9,6 +9,8 @@ import io.tidemark.cli.console.web.Request;
 import io.tidemark.cli.console.web.Response;
 import io.tidemark.cli.console.web.Routes;
 import io.tidemark.cli.console.web.Section;
+import io.tidemark.cli.serde.SchemaOptions;
+import io.tidemark.cli.serde.Serdes;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.net.Metadata;
@@ -32,6 +34,8 @@ public final class RecordPages {
     static final String STOP = "records-stop";
     static final String RESUME = "records-resume";
     static final String DOWNLOAD = "records-download";
+    static final String EXPORT = "records-export";
+    static final int MAX_EXPORTS = 2;
 
     /** The parameter with the id of the search. */
     static final String SEARCH = "search";
@@ -43,7 +47,10 @@ public final class RecordPages {
     private static final Duration WAIT = Duration.ofMillis(400);
 
     private final Searches searches = new Searches();
+    private final Semaphore exports = new Semaphore(MAX_EXPORTS);
     private final Function<Query, Source> sources;
+    private final Serdes serdes;
+    private final boolean allowsChanges;
     private final Supplier<Sample<Metadata>> metadata;
     private final Clock clock;
     private final Executor threads;
@@ -52,18 +59,23 @@ public final class RecordPages {
     /** @param wait how long the request that starts a search waits for its end */
     RecordPages(
             Function<Query, Source> sources,
+            Serdes serdes,
+            boolean allowsChanges,
             Supplier<Sample<Metadata>> metadata,
             Clock clock,
             Executor threads,
             Duration wait) {
         this.sources = sources;
+        this.serdes = serdes;
+        this.allowsChanges = allowsChanges;
         this.metadata = metadata;
         this.clock = clock;
         this.threads = threads;
         this.wait = wait;
     }
 
-    public static void addTo(Context context) {
+    /** @param serdes opened from these options */
+    public static void addTo(Context context, SchemaOptions schemas, Serdes serdes) {
         Semaphore turn = new Semaphore(1, true);
         Executor threads = Executors.newFixedThreadPool(Searches.MAX_KEPT, task -> {
             Thread thread = new Thread(task, "console-search");
@@ -72,16 +84,21 @@ public final class RecordPages {
         });
         new RecordPages(
                         query -> new ConsumerSource(context, turn, query),
+                        serdes,
+                        context.changes().areAllowed(),
                         context.watch()::metadata,
                         context.sampling().clock(),
                         threads,
                         WAIT)
+                .addTo(context.routes());
+        new SendPages(context.changes(), new ProduceForm(schemas, serdes), context.watch()::metadata)
                 .addTo(context.routes());
     }
 
     void addTo(Routes routes) {
         routes.get(Section.RECORDS.path(), this::show);
         routes.get(DOWNLOAD, this::download);
+        routes.get(EXPORT, this::export);
         routes.post(STOP, request -> {
             find(request).ifPresent(Search::stop);
             return new Link(Section.RECORDS.path(), request.parameters());
@@ -108,7 +125,7 @@ public final class RecordPages {
     }
 
     private Link start(Request request) {
-        Query query = Query.of(request, clock);
+        Query query = query(request);
         Map<String, String> parameters = identity(request);
         Plan plan = request.flag(AFTER) ? leftByPreviousPage(request) : null;
         long id = searches.add(parameters, new Search(query, plan, () -> sources.apply(query), clock, threads));
@@ -164,11 +181,33 @@ public final class RecordPages {
                 Section.RECORDS,
                 "Records of " + topic,
                 "records",
-                SearchForm.of(request, partitions, results, problem));
+                SearchForm.of(request, partitions, serdes, allowsChanges, results, problem));
+    }
+
+    private Query query(Request request) {
+        return Query.of(request, Decoders.of(request, serdes), clock);
+    }
+
+    /** Of the page that a search shows, or without a search's id, of all pages. */
+    private Response export(Request request) {
+        Search.State page = request.flag(SEARCH) ? find(request).orElseThrow(RecordPages::notKept).ask() : null;
+        if (page != null && page.findings().matches().isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "the page has no records now", "go back, and wait for the search");
+        }
+        Query query = page == null ? query(request) : page.query().unfiltered();
+        if (!exports.tryAcquire()) {
+            throw new CommandFailure(ExitCode.REFUSED, MAX_EXPORTS + " exports are running", "wait for one to end");
+        }
+        try (Source source = sources.apply(query)) {
+            Export export = new Export(query, source, clock, Export.MAX_BYTES);
+            return page == null ? export.ofAll(request.text("as")) : export.ofPage(page.findings(), request.text("as"));
+        } finally {
+            exports.release();
+        }
     }
 
     private Response download(Request request) {
-        Query query = Query.of(request, clock);
+        Query query = query(request);
         try (Source source = sources.apply(query)) {
             return Download.of(request, query, source);
         }

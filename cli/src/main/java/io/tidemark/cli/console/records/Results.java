@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param percent empty unless it has an end that it has not reached
  * @param action stops or resumes it; null once it has ended
+ * @param exports for this page, and for the whole search if it has more
  * @param nothing what to say if there are no rows
  */
 record Results(
@@ -26,9 +27,12 @@ record Results(
         SearchForm.@Nullable Problem problem,
         List<String> notes,
         List<RecordRow> rows,
+        List<Exports> exports,
         String nothing,
         @Nullable Action nextPage) {
     record Action(String label, Link link) {}
+
+    record Exports(String label, Link jsonLines, Link csv) {}
 
     static Results of(Request request, Search.State state) {
         Query query = state.query();
@@ -45,8 +49,26 @@ record Results(
                 findings.matches().stream()
                         .map(match -> RecordRow.of(query, findings.topicId(), match))
                         .toList(),
+                exports(request, state),
                 nothing(state, request.flag(RecordPages.AFTER)),
                 findings.nextPage() == null ? null : nextPage(request, query));
+    }
+
+    private static List<Exports> exports(Request request, Search.State state) {
+        Findings findings = state.findings();
+        if (findings.matches().isEmpty()) {
+            return List.of();
+        }
+        Link link = new Link(RecordPages.EXPORT, request.parameters());
+        Exports page = exports("Export this page", link);
+        boolean hasMore = !findings.isDone() || findings.nextPage() != null || request.flag(RecordPages.AFTER);
+        return hasMore && state.query().from() != Query.From.TAIL
+                ? List.of(page, exports("Export all pages", link.without(RecordPages.SEARCH).without(RecordPages.AFTER)))
+                : List.of(page);
+    }
+
+    private static Exports exports(String label, Link link) {
+        return new Exports(label, link.with("as", Export.JSON_LINES), link.with("as", Export.CSV));
     }
 
     private static Status status(Search.State state) {
@@ -100,7 +122,10 @@ record Results(
     }
 
     private static String whyNothing(Query query, Findings findings) {
-        if (findings.records() > 0) {
+        if (findings.undecoded().leftOut() > 0) {
+            return "No match was found, but " + Units.count(findings.undecoded().leftOut()) + " of "
+                    + Figures.count(findings.records(), "record") + " could not be decoded.";
+        } else if (findings.records() > 0) {
             return "No record matches.";
         } else if (!findings.notes().isEmpty()) {
             return "No record was read.";

@@ -25,7 +25,7 @@ final class Search {
     private final Clock clock;
     private final Executor threads;
 
-    /** Confined to the one task that is reading. */
+    /** Confined to the one task that is reading; while there is none, guarded by this. */
     private final Reading reading;
 
     // Guarded by this.
@@ -62,6 +62,9 @@ final class Search {
     /** Keeps it reading, or has it begin. */
     synchronized State ask() {
         askedAtNs = clock.monotonicNs();
+        if (!hasTask && findings.isDone() && reading.restartIfRegistryIsBack()) {
+            findings = reading.findings();
+        }
         if (!hasTask && isUnderWay()) {
             hasTask = true;
             threads.execute(this::run);

@@ -4,6 +4,8 @@ import io.tidemark.cli.console.web.FieldValue;
 import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Request;
 import io.tidemark.cli.console.web.Section;
+import io.tidemark.cli.serde.Part;
+import io.tidemark.cli.serde.Serdes;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Output;
 import java.util.List;
@@ -21,11 +23,12 @@ record SearchForm(
         Map<String, FieldValue> form,
         String allPartitions,
         List<Choice> choices,
+        List<Choice> keyFormats,
+        List<Choice> valueFormats,
         boolean isUncommitted,
+        boolean allowsChanges,
         @Nullable Results results,
         @Nullable Problem problem) {
-    record Choice(String value, String label, boolean isSelected) {}
-
     record Problem(String cause, String next) {
         String message() {
             return cause.endsWith("?") ? cause : cause + ".";
@@ -37,7 +40,13 @@ record SearchForm(
     }
 
     /** @param partitions of the topic; 0 if that is not known */
-    static SearchForm of(Request request, int partitions, @Nullable Results results, @Nullable CommandFailure problem) {
+    static SearchForm of(
+            Request request,
+            int partitions,
+            Serdes serdes,
+            boolean allowsChanges,
+            @Nullable Results results,
+            @Nullable CommandFailure problem) {
         Query.From from = Query.From.of(request).orElse(Query.From.NEWEST);
         Query.From selected = from == Query.From.RECORD ? Query.From.OFFSET : from;
         return new SearchForm(
@@ -51,9 +60,20 @@ record SearchForm(
                         choice(Query.From.OFFSET, "From an offset", selected),
                         choice(Query.From.TIME, "From a time", selected),
                         choice(Query.From.TAIL, "Live tail", selected)),
+                formats(serdes.formats(Part.KEY), request.text(Decoders.KEYS)),
+                formats(serdes.formats(Part.VALUE), request.text(Decoders.VALUES)),
                 request.flag("uncommitted"),
+                allowsChanges,
                 results,
                 Problem.of(problem));
+    }
+
+    Link produce() {
+        return Link.to(ProduceForm.PATH).with("topic", topic);
+    }
+
+    private static List<Choice> formats(List<String> formats, String selected) {
+        return formats.stream().map(format -> Choice.ofFormat(format, selected)).toList();
     }
 
     private static Choice choice(Query.From from, String label, Query.From selected) {

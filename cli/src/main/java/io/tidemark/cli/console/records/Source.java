@@ -1,7 +1,7 @@
 package io.tidemark.cli.console.records;
 
 import io.tidemark.cli.records.ConsumeRun.Range;
-import io.tidemark.record.LogRecord;
+import io.tidemark.client.consumer.ConsumerRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  */
 interface Source extends AutoCloseable {
     /** @param sink gets each record, of which it must keep nothing, and returns whether it wants more */
-    record Part(int partition, Range range, Predicate<LogRecord> sink) {}
+    record Part(int partition, Range range, Predicate<ConsumerRecord> sink) {}
 
     Extent extent();
 

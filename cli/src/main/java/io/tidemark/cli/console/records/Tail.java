@@ -16,8 +16,16 @@ final class Tail {
     /** Where the last round ended, by partition. */
     private final Map<Integer, Long> ends = new HashMap<>();
 
+    /** Where the first round began, by partition. */
+    private final Map<Integer, Long> starts = new HashMap<>();
+
     /** These start at their end, and those that are added later at their start. Null before the first round. */
     private @Nullable Set<Integer> firstPartitions;
+
+    /** Has the next round cover all earlier ones too. */
+    void rewind() {
+        ends.putAll(starts);
+    }
 
     Plan next(Extent extent) {
         if (firstPartitions == null) {
@@ -30,6 +38,7 @@ final class Tail {
             int partition = each.getKey();
             Extent.Log log = each.getValue();
             long first = ends.getOrDefault(partition, firstPartitions.contains(partition) ? log.end() : log.start());
+            starts.putIfAbsent(partition, first);
             // Short transactions are open all the time; only one that outlasts a round is worth a note.
             if (log.isHeldBack() && ends.containsKey(partition) && first == log.end()) {
                 heldBack.add(partition);

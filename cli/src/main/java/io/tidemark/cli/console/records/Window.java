@@ -1,6 +1,8 @@
 package io.tidemark.cli.console.records;
 
 import io.tidemark.cli.records.ConsumeRun.Range;
+import io.tidemark.cli.serde.DecodedRecord;
+import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.record.LogRecord;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +31,9 @@ final class Window {
     private long latestMs = Long.MIN_VALUE;
     private long edgeTimestampMs;
 
+    /** Whether the present read has offered a record that must be read again. */
+    private boolean hasDeclined;
+
     /** @param timeMs by which it is merged with other partitions */
     record Timed(Match match, long timeMs) {}
 
@@ -42,8 +47,20 @@ final class Window {
         this.position = Math.max(lowest, range.first() - leadIn);
     }
 
-    /** Takes the next unread record, and returns whether more are wanted. */
-    boolean add(LogRecord record) {
+    /** Begins a read. */
+    Source.Part part(Selector selector) {
+        hasDeclined = false;
+        return new Source.Part(partition, unread(), record -> add(record, selector));
+    }
+
+    /** Takes the next unread record unless its schema is still on the way, and returns whether more are wanted. */
+    private boolean add(ConsumerRecord source, Selector selector) {
+        LogRecord record = source.record();
+        if (record.offset() >= range.first() && !selector.isReadyFor(record)) {
+            position = record.offset();
+            hasDeclined = true;
+            return false;
+        }
         latestMs = Math.max(latestMs, record.timestampMs());
         position = record.offset() + 1;
         if (record.offset() < range.first()) {
@@ -54,8 +71,9 @@ final class Window {
         }
         records++;
         bytes += Match.sizeOf(record);
-        if (query.matches(record)) {
-            keep(new Timed(Match.of(partition, record, query.previews()), latestMs));
+        DecodedRecord match = selector.select(source);
+        if (match != null) {
+            keep(new Timed(Match.of(match, query.previews()), latestMs));
         }
         return !isDone();
     }
@@ -73,7 +91,9 @@ final class Window {
 
     /** Passes offsets that have no record: those of markers, of aborted transactions, and those that compaction has emptied. */
     void skipTo(long offset) {
-        position = Math.max(position, Math.min(offset, range.end()));
+        if (!hasDeclined) {
+            position = Math.max(position, Math.min(offset, range.end()));
+        }
     }
 
     boolean isDone() {
@@ -88,7 +108,7 @@ final class Window {
         return partition;
     }
 
-    Range unread() {
+    private Range unread() {
         return new Range(position, range.end());
     }
 

@@ -111,10 +111,10 @@ final class ContentTest {
         LogRecord record =
                 new LogRecord(0, 0, large, large, Collections.nCopies(30, new Header("n".repeat(1_000), large)));
 
-        Match match = Match.of(0, record, new Match.Limits(8, 4, 2));
+        Match match = Match.of(MemoryTopic.undecoded(record), new Match.Limits(8, 4, 2));
 
-        assertThat(match.value().head().array()).hasSize(8);
-        assertThat(match.key().head().array()).hasSize(4);
+        assertThat(match.value().preview().head().array()).hasSize(8);
+        assertThat(match.key().preview().head().array()).hasSize(4);
         assertThat(match.headers()).extracting(Match.HeaderPreview::name).containsExactly("nnnn…", "nnnn…");
         assertThat(match.sizeBytes()).isEqualTo(32 * (1 << 20) + 30_000);
     }

@@ -2,6 +2,7 @@ package io.tidemark.cli.console.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.serde.Decoded;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
@@ -24,22 +25,29 @@ final class FilterTest {
                     new Header("none", null),
                     new Header("blank", MemoryTopic.bytes(""))));
 
-    private static List<String> matching(Function<String, Filter> filter, String... texts) {
+    private static Predicate<LogRecord> filter(String key, String header, String text) {
+        Filter filter = Filter.of(key, header, text, "");
+        return record -> filter.matchesHeaders(record)
+                && filter.matchesKey(record, new Decoded.Raw())
+                && filter.matchesContent(MemoryTopic.undecoded(record));
+    }
+
+    private static List<String> matching(Function<String, Predicate<LogRecord>> filter, String... texts) {
         return Stream.of(texts)
-                .filter(text -> filter.apply(text).matches(RECORD))
+                .filter(text -> filter.apply(text).test(RECORD))
                 .toList();
     }
 
     @Test
     void shouldMatchTheWholeKeyAsTextOrBytes() {
-        assertThat(matching(key -> Filter.of(key, "", ""), "user-17", "user-1", "USER-17", "0x757365722d3137", "0x7"))
+        assertThat(matching(key -> filter(key, "", ""), "user-17", "user-1", "USER-17", "0x757365722d3137", "0x7"))
                 .containsExactly("user-17", "0x757365722d3137");
     }
 
     @Test
     void shouldMatchAHeaderByNameOrByNameAndValue() {
         assertThat(matching(
-                        header -> Filter.of("", header, ""),
+                        header -> filter("", header, ""),
                         "trace",
                         "trac",
                         "trace=a=b",
@@ -52,7 +60,7 @@ final class FilterTest {
 
     @Test
     void shouldFindTextInKeyValueAndHeaderValues() {
-        assertThat(matching(text -> Filter.of("", "", text), "ER-1", "grüße", "Köln", "a=b", "trace", "Kölner", ".*"))
+        assertThat(matching(text -> filter("", "", text), "ER-1", "grüße", "Köln", "a=b", "trace", "Kölner", ".*"))
                 .containsExactly("ER-1", "grüße", "Köln", "a=b");
     }
 
@@ -62,12 +70,12 @@ final class FilterTest {
             String shown = Content.of(Preview.of(MemoryTopic.bytes(key), 128)).summary();
 
             assertThat(shown).isNotEqualTo(key);
-            assertThat(Filter.of(shown, "", "").matches(record(key, null)))
+            assertThat(filter(shown, "", "").test(record(key, null)))
                     .as(shown)
                     .isTrue();
-            assertThat(Filter.of(shown, "", "").matches(record("{\"id\":1,\"name\":\"ab\"}", null)))
+            assertThat(filter(shown, "", "").test(record("{\"id\":1,\"name\":\"ab\"}", null)))
                     .isFalse();
-            assertThat(Filter.of(shown, "", "").matches(record(null, null))).isFalse();
+            assertThat(filter(shown, "", "").test(record(null, null))).isFalse();
         }
     }
 
@@ -76,7 +84,7 @@ final class FilterTest {
         LogRecord record = record(
                 null,
                 "{\"cn\":\"\\u6211\\u7231\",\"e\":\"\\uD83D\\uDE00\",\"url\":\"http:\\/\\/x\\u003fa\",\"ru\": \"МИР 🌍\"}\\u00");
-        Predicate<String> isFound = text -> Filter.of("", "", text).matches(record);
+        Predicate<String> isFound = text -> filter("", "", text).test(record);
 
         assertThat(List.of("我爱", "😀", "http://x?a", "мир 🌍", "\"cn\": \"我", "\"ru\":\"м", "\\u6211", "\\u62"))
                 .allMatch(isFound);
@@ -97,9 +105,9 @@ final class FilterTest {
 
     @Test
     void shouldRequireAllConditions() {
-        assertThat(Filter.of("user-17", "trace", "aus").matches(RECORD)).isTrue();
-        assertThat(Filter.of("user-17", "trace", "nach").matches(RECORD)).isFalse();
-        assertThat(Filter.of("null", "", "").matches(new LogRecord(0, 0, null, null, List.of())))
+        assertThat(filter("user-17", "trace", "aus").test(RECORD)).isTrue();
+        assertThat(filter("user-17", "trace", "nach").test(RECORD)).isFalse();
+        assertThat(filter("null", "", "").test(new LogRecord(0, 0, null, null, List.of())))
                 .isFalse();
     }
 

@@ -3,8 +3,11 @@ package io.tidemark.cli.console.records;
 import io.tidemark.cli.console.web.Request;
 import io.tidemark.cli.records.ConsumeRun.Range;
 import io.tidemark.cli.records.StartOffset;
+import io.tidemark.cli.serde.DecodedRecord;
+import io.tidemark.cli.serde.Decoder;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.OffsetOutOfRangeException;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.core.testkit.ManualClock;
@@ -33,6 +36,7 @@ final class MemoryTopic {
     int openSources;
     int extents;
     int reads;
+    boolean isInTurn;
 
     static final class Partition {
         final TreeMap<Long, LogRecord> records = new TreeMap<>();
@@ -79,7 +83,22 @@ final class MemoryTopic {
     }
 
     static Query query(String parameters) {
-        return Query.of(Request.of(Request.Method.GET, "records", "topic=orders&" + parameters), new ManualClock());
+        return query(parameters, Decoder.NONE);
+    }
+
+    static Query query(String parameters, Decoder values) {
+        return Query.of(
+                Request.of(Request.Method.GET, "records", "topic=orders&" + parameters),
+                new Decoders("", "", Decoder.NONE, values),
+                new ManualClock());
+    }
+
+    static DecodedRecord undecoded(LogRecord record) {
+        return DecodedRecord.of(polled(0, record), Decoder.NONE, Decoder.NONE);
+    }
+
+    private static ConsumerRecord polled(int partition, LogRecord record) {
+        return new ConsumerRecord(new TopicPartition("orders", partition), record, 0);
     }
 
     Partition partition(int number) {
@@ -124,13 +143,16 @@ final class MemoryTopic {
         public Map<Integer, Long> read(String topicId, List<Part> parts, BooleanSupplier isWanted) {
             beforeEachCall.run();
             reads++;
-            return parts.stream()
+            isInTurn = true;
+            Map<Integer, Long> positions = parts.stream()
                     .filter(part -> (part.partition() - parts.get(0).partition()) % LEADERS == 0)
                     .collect(Collectors.toMap(
                             Part::partition, part -> read(part.partition(), part.range(), part.sink())));
+            isInTurn = false;
+            return positions;
         }
 
-        private long read(int partition, Range range, Predicate<LogRecord> sink) {
+        private long read(int partition, Range range, Predicate<ConsumerRecord> sink) {
             Partition log = partitions.get(partition);
             if (log.isOffline) {
                 throw new CommandFailure(ExitCode.TIMED_OUT, "no leader");
@@ -142,7 +164,7 @@ final class MemoryTopic {
             int left = RECORDS_PER_READ;
             for (LogRecord record :
                     log.records.subMap(range.first(), range.end()).values()) {
-                if (!sink.test(record) || --left == 0) {
+                if (!sink.test(polled(partition, record)) || --left == 0) {
                     return record.offset() + 1;
                 }
             }

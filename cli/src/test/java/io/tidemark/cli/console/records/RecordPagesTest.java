@@ -10,13 +10,17 @@ import io.tidemark.cli.console.web.Request;
 import io.tidemark.cli.console.web.Response;
 import io.tidemark.cli.console.web.Routes;
 import io.tidemark.cli.console.web.Templates;
+import io.tidemark.cli.serde.Serdes;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.Header;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -32,8 +36,13 @@ final class RecordPagesTest {
 
     @BeforeEach
     void addRoutes() {
+        addRoutes(false);
+    }
+
+    private void addRoutes(boolean allowsChanges) {
         Metadata metadata = new Metadata("cluster", 1, 1, 1, new TreeMap<>(), topics);
-        new RecordPages(topic::open, () -> Sample.of("the topics", metadata, 0), clock, Runnable::run, Duration.ZERO)
+        new RecordPages(topic::open, Serdes.none(), allowsChanges,
+                        () -> Sample.of("the topics", metadata, 0), clock, Runnable::run, Duration.ZERO)
                 .addTo(routes);
     }
 
@@ -161,6 +170,73 @@ final class RecordPagesTest {
         topic.id = "second";
         assertThatThrownBy(() -> serve(Request.Method.GET, download)).hasMessageContaining("deleted and created again");
         assertThat(topic.openSources).isZero();
+    }
+
+    @Test
+    void shouldShowAndFindWhatIsDecodedAndTheBytesOnRequest() {
+        topic.partition(0).add(0, "\0\0\1\0", "\0\0\0\0\0\0\4\1").add(1, "\0\0\1\1", "short");
+        String formats = "records?topic=orders&keys=int32&values=int64";
+
+        String found = search(formats + "&key=256");
+
+        assertThat(found).contains("1 matching record", "<code>1025</code>", ">int64</span>", "\"int64\" selected");
+        assertThat(search(formats + "&text=102")).contains("1 matching record", "1 record could not be decoded");
+        assertThat(search(formats + "&key=0x00000101")).contains("Not decoded: ", "<code>short</code>");
+        assertThat(search(link(found, "Open this record"))).contains("<code>256</code>", "<code>1025</code>");
+        assertThat(search(link(found, "Raw bytes"))).contains("<code>00 00 01 00</code>");
+    }
+
+    @Test
+    void shouldNotSayThatNothingMatchesIfRecordsHaveNoReadableFields() {
+        topic.partition(0).add(0, null, "{\"id\":1}").add(1, null, "\2\6tea").add(2, "deleted", null);
+
+        assertThat(search("records?topic=orders&field=id=1")).contains("1 matching record", "matches may be missing");
+        assertThat(search("records?topic=orders&field=id=2"))
+                .contains("but 1 of 3 records could not be decoded", "Partition 0, offset 1")
+                .doesNotContain("No record matches");
+    }
+
+    @Test
+    void shouldTakeOnlyTheFormatsThatItOffers() {
+        for (String format : List.of("order.avsc", "@order.avsc", "registry", "bare")) {
+            assertThat(html("records?topic=orders&values=" + format)).contains("values must be one of auto, raw");
+        }
+        assertThat(html("records?topic=orders&field=lines[")).contains("field: ");
+        assertThat(topic.extents).isZero();
+    }
+
+    @Test
+    void shouldExportOnePageOrAll() {
+        topic.partition(0).add(Query.MAX_MATCHES + 2);
+        String second = search(link(search("records?topic=orders"), "Older records"));
+
+        String page = link(second, "JSON lines");
+        String all = link(second.substring(second.indexOf("Export all pages")), "JSON lines");
+
+        assertThat(ExportTest.offsets((Response) serve(Request.Method.GET, page))).containsExactly(1L, 0L);
+        assertThat(ExportTest.offsets((Response) serve(Request.Method.GET, all))).hasSize(Query.MAX_MATCHES + 2);
+        topic.partition(0).records.remove(1L);
+        assertThatThrownBy(() -> serve(Request.Method.GET, page)).hasMessageContaining("have been removed");
+        topic.id = "second";
+        assertThatThrownBy(() -> serve(Request.Method.GET, page)).hasMessageContaining("deleted and created again");
+        assertThat(topic.openSources).isZero();
+    }
+
+    @Test
+    void shouldOfferTheSourceOfADeadLetterOnlyIfItHasTheRecord() {
+        List<Header> headers = new ArrayList<>(Collections.nCopies(20, new Header("own", null)));
+        Map.of("topic", "jobs", "partition", "2", "offset", "7")
+                .forEach((name, text) -> headers.add(new Header("__dlq.errors." + name, MemoryTopic.bytes(text))));
+        topic.partition(0).add(0, "key", "job", headers.toArray(Header[]::new));
+        topic.partition(1).add(0, null, null, headers.toArray(Header[]::new));
+        assertThat(search("records?topic=orders")).doesNotContain("Send again", "Produce a record");
+        addRoutes(true);
+
+        String empty = search("records?topic=orders&partition=1");
+
+        assertThat(link(search("records?topic=orders&partition=0"), "Send again")).contains("source=jobs");
+        assertThat(link(empty, "Send again")).contains("tombstone=on").doesNotContain("jobs");
+        assertThat(link(empty, "Open the original")).isEqualTo("./records?topic=jobs&partition=2&from=record&offset=7");
     }
 
     @Test
