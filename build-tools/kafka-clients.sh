@@ -2,14 +2,14 @@
 # Sourced after build-tools/release.sh: provides the Kafka clients that kafka-tests runs, and the Kafka broker that it compares with.
 
 : "${root:?}" "${cache:?}"
-readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4 old_client_version=2.8.2
+readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4 old_client_version=2.8.2 serializers_version=1.10.1
 # Debian's librdkafka has no share consumer. Confluent's npm package of the second version carries the source of the first.
 readonly librdkafka_version=2.15.1 librdkafka_package_version=1.10.1
 readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard libfaketime
   libsasl2-modules-gssapi-mit python3-gssapi)
 
 # Exports TIDEMARK_KAFKA_CLIENTS: a directory with the jars of each kafka-VERSION, the old client's in kafka-clients-VERSION, and kafkajs-VERSION.
-# With -Pslow it also has kafka-apps-VERSION, which adds Streams and a logger, and librdkafka-VERSION.
+# With -Pslow it also has kafka-apps-VERSION, which adds Streams and a logger, librdkafka-VERSION and schemaregistry-VERSION.
 # Outside continuous integration, tests whose client is missing are skipped and counted so.
 offer_kafka_clients() {
   local version complete=true
@@ -22,6 +22,7 @@ offer_kafka_clients() {
   provide_other_clients || complete=false
   if [[ ${maven_options[*]:-} = *-P*slow* ]]; then
     cached "librdkafka-$librdkafka_version" build_librdkafka || say "MixedQueueIT needs librdkafka, whose build needs cc, make and zlib's headers"
+    cached "schemaregistry-$serializers_version" download_npm "@confluentinc/schemaregistry@$serializers_version" || complete=false
   fi
   "$complete" && return 0
   [ -z "${CI:-}" ] || exit 69
@@ -33,7 +34,7 @@ provide_other_clients() {
   local complete=true
   export TIDEMARK_KAFKA_CLIENTS=$cache
   install_kafka_packages || complete=false
-  cached "kafkajs-$kafkajs_version" download_kafkajs || complete=false
+  cached "kafkajs-$kafkajs_version" download_npm "kafkajs@$kafkajs_version" || complete=false
   cached "kafka-clients-$old_client_version" download_old_client || complete=false
   "$complete"
 }
@@ -61,8 +62,9 @@ download_old_client() {
     "-Dartifact=org.apache.kafka:kafka-clients:$old_client_version" "-DoutputDirectory=$1" 9<&-
 }
 
-download_kafkajs() {
-  npm install --prefix "$1" --no-save --ignore-scripts --no-audit --no-fund "kafkajs@$kafkajs_version"
+# download_npm PACKAGE DIRECTORY
+download_npm() {
+  npm install --prefix "$2" --no-save --ignore-scripts --no-audit --no-fund "$1"
 }
 
 # Not optimized, since its test is shorter than its build.
