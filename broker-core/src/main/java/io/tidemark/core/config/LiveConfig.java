@@ -178,6 +178,13 @@ public final class LiveConfig {
         return List.copyOf(entries.values());
     }
 
+    /** The defaults of the documented keys that only a topic has, which {@link #ofTopic} lists only where they are set. */
+    public static List<ConfigEntry> topicOnlyDefaults() {
+        return TopicKeys.TOPIC_ONLY.stream()
+                .map(key -> entry(key, Source.TOPIC, Map.of()))
+                .toList();
+    }
+
     static ConfigEntry entry(ConfigKey<?> key, Source scope, Map<Source, String> overrides) {
         SortedMap<Source, String> values = new TreeMap<>(overrides);
         values.put(Source.DEFAULT, key.defaultText().orElse(""));

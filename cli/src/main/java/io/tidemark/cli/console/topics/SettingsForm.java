@@ -6,7 +6,9 @@ import io.tidemark.cli.console.web.FieldValue;
 import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Request;
 import io.tidemark.cli.console.web.Section;
+import io.tidemark.core.config.LiveConfig;
 import io.tidemark.model.ConfigEntry;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The form for a topic's settings. Each field comes back with the value that it first showed, so that only the user's edits are sent, and
  * another's change meanwhile is not undone. Pure.
- *
- * @param lacksDefaults whether only the topic's own settings are known
  */
-record SettingsForm(String name, List<Field> fields, boolean lacksDefaults, FieldValue others, boolean isUnchanged) {
+record SettingsForm(String name, List<Field> fields, FieldValue others, boolean isUnchanged) {
     static final String PATH = "topic-settings";
 
     private static final String SET = "set.";
@@ -42,7 +42,9 @@ record SettingsForm(String name, List<Field> fields, boolean lacksDefaults, Fiel
     static SettingsForm of(Request request, Map<String, String> own, List<ConfigEntry> entries) {
         SortedMap<String, Field> fields = new TreeMap<>();
         own.forEach((key, value) -> fields.put(key, field(request, key, "", value, null)));
-        for (ConfigEntry entry : entries) {
+        List<ConfigEntry> all = new ArrayList<>(entries.isEmpty() ? List.of() : LiveConfig.topicOnlyDefaults());
+        all.addAll(entries);
+        for (ConfigEntry entry : all) {
             String value = entry.values().get(ConfigEntry.Source.TOPIC);
             TopicSettings.Row row = TopicSettings.row(entry);
             fields.put(
@@ -54,7 +56,6 @@ record SettingsForm(String name, List<Field> fields, boolean lacksDefaults, Fiel
                 fields.values().stream()
                         .sorted(Comparator.comparing(field -> !field.isOwn()))
                         .toList(),
-                entries.isEmpty(),
                 new FieldValue(request.text("others")),
                 request.flag("unchanged"));
     }

@@ -36,6 +36,10 @@ record TopicActions(String name, int leastTotal, FieldValue total) {
         return SettingsForm.link(name);
     }
 
+    Link produce() {
+        return Link.to("records-produce").with("topic", name);
+    }
+
     Link grow() {
         return Link.to(GROW_PATH).with("name", name);
     }

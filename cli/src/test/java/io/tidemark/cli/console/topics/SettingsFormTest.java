@@ -66,7 +66,8 @@ final class SettingsFormTest {
                         "name=\"set.c\" value=\"9\"",
                         "name=\"was.a\" value=\"\"",
                         "name=\"set.a\" value=\"2\"")
-                .doesNotContain("unset.a", "<textarea");
+                .contains("set.remote.log.delete.on.disable")
+                .doesNotContain("unset.a");
     }
 
     @Test
