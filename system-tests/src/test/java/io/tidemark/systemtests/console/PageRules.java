@@ -8,7 +8,6 @@ import java.util.Set;
 
 /** What holds for every page, whatever it shows. */
 record PageRules(Chromium chromium, Browser browser) {
-    private static final int NARROW = 400;
     private static final Set<String> NAMED_ROLES = Set.of(
             "link",
             "button",
@@ -34,9 +33,7 @@ record PageRules(Chromium chromium, Browser browser) {
                 .as("control, bidirectional or invisible characters in %s", page)
                 .doesNotContainPattern("[\\p{Cc}\\p{Cf}&&[^\\n]]");
         assertThat(otherOrigins()).as("other hosts in %s", page).isEmpty();
-        assertThat(overflowWhenNarrow())
-                .as("pixels beyond %d in %s", NARROW, page)
-                .isZero();
+        assertThat(new LayoutRules(browser).faults()).as("the layout of %s", page).isEmpty();
     }
 
     /** By the names that Chromium gives to a screen reader. */
@@ -74,17 +71,5 @@ record PageRules(Chromium chromium, Browser browser) {
                   .flatMap(name => [...document.querySelectorAll(`[${name}]`)].map(e => e.getAttribute(name)));
                 return [...performance.getEntriesByType('resource').map(entry => entry.name), ...named]
                   .filter(address => new URL(address, location).origin !== location.origin)""");
-    }
-
-    private long overflowWhenNarrow() {
-        browser.resize(NARROW);
-        try {
-            // Charts take their new size before the next frame.
-            return (Long) browser.run("""
-                    const root = document.documentElement;
-                    return new Promise(requestAnimationFrame).then(() => root.scrollWidth - root.clientWidth)""");
-        } finally {
-            browser.resize(Browser.WIDE);
-        }
     }
 }

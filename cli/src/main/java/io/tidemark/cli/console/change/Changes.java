@@ -113,6 +113,11 @@ public final class Changes {
             return new Printed(exitCode, List.copyOf(lines));
         }
 
+        /** Several lines may be a table, which wrapping would garble. */
+        boolean wraps() {
+            return !isOk() || lines.size() == 1;
+        }
+
         boolean isOk() {
             return exitCode == ExitCode.OK;
         }

@@ -28,12 +28,14 @@ public final class Assets {
                 OWN + "assets/records.css",
                 OWN + "assets/groups.css",
                 OWN + "assets/moves.css",
-                OWN + "assets/autopilot.css");
+                OWN + "assets/autopilot.css",
+                OWN + "assets/narrow.css");
         add(
                 routes,
                 "console.js",
                 "text/javascript",
                 UPLOT + "uPlot.iife.min.js",
+                OWN + "assets/fit.js",
                 OWN + "assets/charts.js",
                 OWN + "assets/refresh.js");
         add(routes, "icon.svg", "image/svg+xml", OWN + "assets/icon.svg");

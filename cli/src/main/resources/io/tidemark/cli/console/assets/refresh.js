@@ -57,6 +57,7 @@
 
   function show(page) {
     const focused = document.activeElement;
+    document.dispatchEvent(new CustomEvent("fetched", { detail: page }));
     document.title = page.title;
     patchChildren(document.body, page.body);
     // A row that moves loses the focus.
