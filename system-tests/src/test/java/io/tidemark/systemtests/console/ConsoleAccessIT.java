@@ -204,6 +204,10 @@ final class ConsoleAccessIT {
 
         assertThat(List.of(
                         "new-topic?name=unwanted&replication=1",
+                        "topic-settings?name=sales-topic&set.retention.ms=1",
+                        "topic-add-partitions?name=sales-topic&total=2",
+                        "topic-delete?name=sales-topic",
+                        "group-delete?id=sales-group",
                         "group-seek?id=unwanted&topic=sales-topic&to=earliest",
                         plan.replace("plan", "plan-apply") + "&throttle=none",
                         "reassignment-pause?id=1",
@@ -243,11 +247,21 @@ final class ConsoleAccessIT {
 
         Stream.of("--topic", "--group", "--transactional-id")
                 .forEach(kind -> admin("acl create --deny --principal app --operation all " + kind + " payroll-*"));
+        await().untilAsserted(() -> assertThat(http("monitor")
+                        .get("readers?topic=payroll-topic")
+                        .body()
+                        .replaceAll("(<[^>]*>|\\s)+", " "))
+                .contains("admin Yes", "app No DENY app ALL on topic payroll-*", "Everyone else No"));
         // A right on the cluster lists all groups and clients.
         awaitNames("app", plus(sales, List.of("payroll-group", "payroll-client")));
 
         admin("acl delete --yes" + rightsOfApp().get(0));
         awaitNames("app", sales);
+        for (String page : List.of("acls", "users", "readers?topic=sales-topic")) {
+            await().untilAsserted(() -> assertThat(http("app").get(page).body())
+                    .contains("needs DESCRIBE on the cluster")
+                    .doesNotContain("<table"));
+        }
 
         rightsOfApp().stream().skip(1).forEach(right -> admin("acl delete --yes" + right));
         awaitNames("app", List.of());

@@ -13,8 +13,10 @@ import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.systemtests.CommandLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,8 @@ final class ConsoleIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Map<String, String> SETTINGS = Map.of(
             "broker.rack", "rack-{id}",
+            "remote.log.storage.system.enable", "true",
+            "internal.remote.marker.hosts", "test",
             "offsets.topic.num.partitions", "3",
             "transaction.state.log.num.partitions", "3",
             "group.initial.rebalance.delay.ms", "0");
@@ -79,8 +84,10 @@ final class ConsoleIT {
         chromium = Chromium.start(directory.resolve("browser"));
         browser = new Browser(chromium);
         rules = new PageRules(chromium, browser);
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.put("remote.store.url", "file://" + Files.createDirectory(directory.resolve("bucket")));
         cluster = LocalCluster.openOrCreate(
-                directory.resolve("cluster"), new LocalCluster.Plan(3, "256m", SETTINGS, ""), line -> {});
+                directory.resolve("cluster"), new LocalCluster.Plan(3, "256m", settings, ""), line -> {});
         cluster.start();
         console = new ConsoleProcess(directory, List.of("-b", cluster.bootstrap(), "--allow-changes"));
         commands = CommandLine.inThisJvm(directory);
@@ -357,6 +364,7 @@ final class ConsoleIT {
             awaitDryRun("tidemark group seek", "--to=earliest");
             awaitAsText("h1", "seek");
             assertThat(committed(meant)).isEqualTo(7);
+            browser.fill("confirm", SHOWN + "seek");
             apply();
 
             awaitLag(10);
@@ -434,6 +442,13 @@ final class ConsoleIT {
         Matcher age = Pattern.compile("what was known (\\d+) ?s ago").matcher(notices);
         assertThat(age.find()).as(notices).isTrue();
         return Integer.parseInt(age.group(1));
+    }
+
+    @Nested
+    final class Chores extends ChoreCases {
+        Chores() {
+            super(rules, console, applications, ConsoleIT.this::tidemark, check -> await().untilAsserted(check::run));
+        }
     }
 
     private void awaitDryRun(String... partsOfCommand) {
