@@ -121,7 +121,7 @@ public final class EncodeOptions {
         Types.Choice type = file.types().choose(schemas.message(part), part);
         return id == null
                 ? Encoder.bare(file.describe(type.bare()) + ", without a prefix", type)
-                : Encoder.prefixed(file.describe(type.framed()) + ", as " + SchemaId.of(id), type, id);
+                : Encoder.prefixed(file.describe(type.framed()) + ", as " + SchemaId.of(id), file.types(), type, id);
     }
 
     private Encoder ofRegistry(Part part, RegistryClient.Registered schema) throws SchemaException {
@@ -131,7 +131,7 @@ public final class EncodeOptions {
         }
         Types types = schema.source().types();
         Types.Choice type = types.choose(schemas.message(part), part);
-        return Encoder.prefixed(types.kind().describe(type.framed()) + ", " + schema.origin(), type, schema.id());
+        return Encoder.prefixed(types.kind().describe(type.framed()) + ", " + schema.origin(), types, type, schema.id());
     }
 
     private RegistryClient registry() {

@@ -26,8 +26,8 @@ public final class Encoder {
         return new Encoder(format, json -> type.bare().encode(StrictJson.parse(json)));
     }
 
-    static Encoder prefixed(String format, Types.Choice type, int id) {
-        byte[] prefix = Frame.prefix(id, type.indexes());
+    static Encoder prefixed(String format, Types types, Types.Choice type, int id) throws SchemaException {
+        byte[] prefix = Frame.prefix(id, types.indexesOf(type));
         return new Encoder(format, json -> {
             byte[] payload = type.framed().encode(StrictJson.parse(json));
             return ByteBuffer.allocate(prefix.length + payload.length).put(prefix).put(payload).array();

@@ -4,12 +4,15 @@ import io.tidemark.cli.schema.Schema;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes by a schema file, with or without a registry's prefix. */
 final class FileDecoder extends PartDecoder {
     private final SchemaFile file;
     private final String message;
     private final String format;
+    private volatile Types.@Nullable Choice chosen;
 
     /**
      * @param message empty if the user has named none
@@ -50,8 +53,18 @@ final class FileDecoder extends PartDecoder {
                 + part.option("format") + " prefixed or bare");
     }
 
+    /** Not at the start: records with a prefix need no choice among several messages. */
+    private Types.Choice choice() throws SchemaException {
+        Types.Choice choice = chosen;
+        if (choice == null) {
+            choice = file.types().choose(message, part);
+            chosen = choice;
+        }
+        return choice;
+    }
+
     private Decoded bare(ByteBuffer bytes) throws SchemaException {
-        Schema type = file.types().choose(message, part).bare();
+        Schema type = choice().bare();
         return new Decoded.Value(type.decode(bytes), file.describe(type));
     }
 
@@ -62,8 +75,9 @@ final class FileDecoder extends PartDecoder {
 
     /** The indexes count in the writer's file, whose messages may be in another order. */
     private Schema named(Frame frame) throws SchemaException {
-        Types.Choice choice = file.types().choose(message, part);
-        if (!frame.readIndexes().equals(choice.indexes()) && !format.equals(Serdes.PREFIXED)) {
+        Types.Choice choice = choice();
+        List<Integer> indexes = frame.readIndexes();
+        if (!format.equals(Serdes.PREFIXED) && !indexes.equals(file.types().indexesOf(choice))) {
             throw new SchemaException("its prefix names another message than " + message + "; "
                     + part.option("format") + " prefixed overrides that");
         }

@@ -17,10 +17,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** A local schema, with the files that it imports. */
 record SchemaFile(String name, Types types) {
@@ -29,7 +29,7 @@ record SchemaFile(String name, Types types) {
     private static final Set<String> ONLY_JSON_SCHEMA_KEYS =
             Set.of("$schema", "$id", "$ref", "properties", "oneOf", "anyOf", "allOf");
 
-    /** @param searchPath where imports are looked for, before the file's own directory; no import may leave these */
+    /** @param searchPath where imports are looked for, besides the file's own directory; no import may leave these */
     static SchemaFile read(Path file, List<Path> searchPath) throws IOException, SchemaException {
         String name = String.valueOf(file.getFileName());
         String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
@@ -43,7 +43,10 @@ record SchemaFile(String name, Types types) {
             case "json" -> kindOf(StrictJson.parse(root.text()));
             default -> throw new SchemaException("the name must end in .avsc, .proto, .desc or .json");
         };
-        List<Path> directories = Stream.concat(searchPath.stream(), Stream.of(file.resolveSibling(".")))
+        // A $ref is relative to its own file, and an import to a root of the search path.
+        List<Path> order = new ArrayList<>(searchPath);
+        order.add(kind == SchemaKind.JSON ? 0 : order.size(), file.resolveSibling("."));
+        List<Path> directories = order.stream()
                 .map(directory -> directory.toAbsolutePath().normalize())
                 .toList();
         References references = new References(root);
@@ -68,19 +71,19 @@ record SchemaFile(String name, Types types) {
         throw new SchemaException("its language is not clear; name it .avsc for Avro, or add \"$schema\" for JSON Schema");
     }
 
-    private static String text(Path file) throws IOException, SchemaException {
+    private static String text(Path file) throws IOException {
         TextFile content = TextFile.decode(bytes(file));
         if (content.isGuessed()) {
-            throw new SchemaException("it is not Unicode text; save it as UTF-8");
+            throw new IOException("it is not Unicode text; save it as UTF-8");
         }
         return content.text();
     }
 
-    private static byte[] bytes(Path file) throws IOException, SchemaException {
+    private static byte[] bytes(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(Limits.MAX_SCHEMA_BYTES);
             if (in.read() >= 0) {
-                throw new SchemaException("it is larger than " + Limits.MAX_SCHEMA_BYTES + " bytes");
+                throw new IOException("it is larger than " + Limits.MAX_SCHEMA_BYTES + " bytes");
             }
             return bytes;
         }
@@ -109,9 +112,9 @@ record SchemaFile(String name, Types types) {
                         .map(directory -> directory.resolve(name).normalize())
                         .filter(path -> directories.stream().anyMatch(path::startsWith) && Files.isRegularFile(path))
                         .findFirst()
-                        .orElseThrow(() -> new SchemaException("no such file in the schema's directory or a --schema-path"));
+                        .orElseThrow(() -> new IOException("no such file in the schema's directory or a --schema-path"));
                 return new SchemaText(name, text(found));
-            } catch (IOException | InvalidPathException | SchemaException e) {
+            } catch (IOException | InvalidPathException e) {
                 String problem = e instanceof IOException io ? Failures.words(io) : e.getMessage();
                 throw new SchemaException(importer.name() + " refers to " + name + ": " + problem);
             }

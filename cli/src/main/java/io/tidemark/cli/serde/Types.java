@@ -16,12 +16,14 @@ sealed interface Types {
     /** @param message empty if the user has named none */
     Choice choose(String message, Part part) throws SchemaException;
 
+    /** For {@link Frame#prefix}. A message of an imported file has none, and is refused. */
+    List<Integer> indexesOf(Choice choice) throws SchemaException;
+
     /**
      * @param bare for bytes without a frame
      * @param framed for a frame's payload
-     * @param indexes for {@link Frame#prefix}
      */
-    record Choice(Schema bare, Schema framed, List<Integer> indexes) {}
+    record Choice(Schema bare, Schema framed) {}
 
     /** Avro or JSON Schema. */
     record One(SchemaKind kind, Schema bare, Schema framed) implements Types {
@@ -39,7 +41,12 @@ sealed interface Types {
             if (!message.isEmpty()) {
                 throw new SchemaException(part.option("message") + " is only for Protobuf");
             }
-            return new Choice(bare, framed, List.of());
+            return new Choice(bare, framed);
+        }
+
+        @Override
+        public List<Integer> indexesOf(Choice choice) {
+            return List.of();
         }
     }
 
@@ -59,7 +66,12 @@ sealed interface Types {
         public Choice choose(String message, Part part) throws SchemaException {
             String name = message.isEmpty() ? onlyMessage(part) : message;
             Schema schema = file.message(name);
-            return new Choice(schema, schema, file.indexesOf(name));
+            return new Choice(schema, schema);
+        }
+
+        @Override
+        public List<Integer> indexesOf(Choice choice) throws SchemaException {
+            return file.indexesOf(choice.framed().name());
         }
 
         /** The bytes of one message often decode as another, so the first of several is no safe default. */
