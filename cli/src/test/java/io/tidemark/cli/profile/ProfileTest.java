@@ -129,6 +129,28 @@ final class ProfileTest {
     }
 
     @Test
+    void shouldKeepARegistrysCredentialsFromOtherAddresses() throws Exception {
+        assertThat(run("profile create p -b b:1 --registry https://r/a --registry-ca /ca --registry-basic-file /basic"))
+                .startsWith("0 ");
+        String[] options = {"--registry", "--registry-ca", "--registry-basic-file", "--registry-token-file"};
+
+        assertThat(values("consume t --profile p", options)).containsExactly("https://r/a", "/ca", "/basic", "null");
+        assertThat(values("produce t --profile p --registry https://r/a/ --registry-token-file /token", options))
+                .containsExactly("https://r/a", "/ca", "null", "/token");
+        for (String other : List.of("https://other/a", "http://r/a", "https://r:8/a", "https://r/b", "")) {
+            assertThat(values("consume t --profile p --registry=" + other, options))
+                    .containsExactly(other, "null", "null", "null");
+        }
+    }
+
+    @Test
+    void shouldRefuseARegistrysPasswordWithoutPrintingIt() {
+        for (String options : List.of("https://me:hunter2@r", "https://r --registry-basic-file me:hunter2")) {
+            assertThat(run("profile create p -b b:1 --registry " + options)).startsWith("64 ").doesNotContain("hunter2");
+        }
+    }
+
+    @Test
     void shouldCreateUseShowAndDelete() throws IOException {
         assertThat(run("profile create prod -b a:1,b:2 --cluster-id c1 --read-only --tls-ca /ca.pem"))
                 .startsWith("0 ");

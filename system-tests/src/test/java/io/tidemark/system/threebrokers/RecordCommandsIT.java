@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
+import io.tidemark.client.producer.Murmur2;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
+import io.tidemark.registry.TestRegistry;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,7 +55,7 @@ final class RecordCommandsIT extends CommandsIT {
 
         ok("produce copy --input json", shell("tidemark consume source -o start -e --output json"));
 
-        assertThat(read("copy", records.size())).containsExactlyElementsOf(records);
+        assertThat(read("copy", 2, records.size())).containsExactlyElementsOf(records);
     }
 
     /** The script is a file, so that the locale of this JVM cannot change it. */
@@ -87,6 +91,76 @@ final class RecordCommandsIT extends CommandsIT {
         assertThat(run("produce usual -f %p:%v", "", "1:a").err()).contains("stopped at line 1", "--ignore partition");
     }
 
+    @Test
+    void shouldEncodeDecodeAndFilterByARegistry() throws Exception {
+        brokers.createTopic("avro", 1, Map.of());
+        brokers.createTopic("again", 1, Map.of());
+        try (TestRegistry registry = new TestRegistry()) {
+            registry.register("s", "AVRO", """
+                    {"type":"record","name":"Order","fields":[{"name":"id","type":"int"}]}""");
+            String encode = " --key-format int64 --value-subject s --registry " + registry.url();
+            String lines = "1={\"id\":1}\n2={\"id\":2}\n3=\n4={\"id\":4}\n";
+
+            Result refused = run("produce avro -K = -Z" + encode, "", lines + "5={\"id\":true}");
+            assertThat(refused.code()).isOne();
+            assertThat(refused.err()).contains("nothing was sent: line 5: value: field id");
+            assertThat(ok("produce avro -K = -Z --dry-run --read-only" + encode, lines))
+                    .contains("would send 4 records", "subject s version 1", "6 bytes, hex 000000000102");
+            ok("produce avro -K = -Z" + encode, lines);
+
+            String consume = "tidemark consume avro --key-format int64 --registry " + registry.url();
+            assertThat(shell(consume + " -g filtered -n 2 --where 'id>1' -f '%o %k %v\\n'"))
+                    .isEqualTo("1 2 {\"id\":2}\n3 4 {\"id\":4}\n");
+            ok("produce again --input json" + encode, shell(consume + " -o start -e --output json"));
+            assertThat(read("again", 1, 4)).containsExactlyElementsOf(read("avro", 1, 4));
+            assertThat(registry.requests()).allMatch(request -> request.startsWith("GET "));
+        }
+    }
+
+    @Test
+    void shouldSendAStoredRecordAgainByteForByte() throws Exception {
+        brokers.createTopic("dead", 1, Map.of());
+        brokers.createTopic("revived", 3, Map.of());
+        ByteBuffer binary = ByteBuffer.wrap(new byte[] {0, (byte) 0xff});
+        List<Header> headers = List.of(new Header("\0\ufffd", binary, binary), new Header("", null));
+        ProducerConfig config = ProducerConfig.of(List.of(brokers.listenerOf(1)));
+        try (Producer producer = Tidemark.producer(config.withTransactions("dead", ThreeBrokersIT.PATIENCE))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord("dead", 0, beginMs - HOUR_MS, binary, binary, headers)).join();
+            producer.commitTransaction();
+        }
+        int partition = Murmur2.partition(binary, 3);
+
+        assertThat(run("produce revived --copy-from dead/0/0 --read-only").code()).isEqualTo(4);
+        assertThat(ok("produce revived --copy-from dead/0/0 --dry-run")).contains("to partition " + partition);
+        assertThat(ok("produce revived --copy-from dead/0/0")).endsWith("partition " + partition + ", offset 0\n");
+
+        ProducerRecord copy = read("revived", 3, 1).get(0);
+        assertThat(List.of(copy.key(), copy.value())).containsOnly(binary);
+        assertThat(copy.headers()).isEqualTo(headers);
+        assertThat(copy.timestampMs()).isGreaterThanOrEqualTo(beginMs);
+        patiently().until(() -> run("produce revived --copy-from dead/0/1").err().contains("marker"));
+        ok("produce dead --value next");
+        assertThat(run("produce revived --copy-from dead/0/1").err()).contains("marker");
+        assertThat(run("produce revived --copy-from dead/0/3").err()).contains("the log ends before offset 3");
+    }
+
+    @Test
+    void shouldSendOneRecordFromOptions() throws Exception {
+        brokers.createTopic("single", 1, COMPACTED);
+
+        assertThat(run("produce single --value v --dry-run").err()).contains("no key, and the topic is compacted");
+        for (String value : List.of("--value=--dry-run", "--value=", "--value=@x", "--tombstone")) {
+            ok("produce single --key=-p1 " + value, "not read");
+        }
+
+        assertThat(read("single", 1, 4))
+                .allMatch(record -> utf8("-p1").equals(record.key()))
+                .extracting(ProducerRecord::value)
+                .containsExactly(utf8("--dry-run"), utf8(""), utf8("@x"), null);
+    }
+
     private String ok(String command, String input) {
         Result result = run(command, "", input);
         assertThat(result.code()).as("%s: %s", command, result).isZero();
@@ -115,10 +189,12 @@ final class RecordCommandsIT extends CommandsIT {
     }
 
     /** The records by partition and offset, as they would be sent to the source. */
-    private List<ProducerRecord> read(String topic, int count) {
+    private List<ProducerRecord> read(String topic, int partitions, int count) {
         List<ProducerRecord> records = new ArrayList<>();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(List.of(brokers.listenerOf(1))))) {
-            consumer.assign(new TreeMap<>(Map.of(new TopicPartition(topic, 0), 0L, new TopicPartition(topic, 1), 0L)));
+            SortedMap<TopicPartition, Long> starts = new TreeMap<>();
+            IntStream.range(0, partitions).forEach(each -> starts.put(new TopicPartition(topic, each), 0L));
+            consumer.assign(starts);
             patiently().pollInSameThread().until(() -> {
                 consumer.poll(Duration.ofMillis(50))
                         .forEach(each -> records.add(new ProducerRecord(

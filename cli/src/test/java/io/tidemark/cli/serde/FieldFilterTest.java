@@ -1,0 +1,43 @@
+package io.tidemark.cli.serde;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.LogRecord;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class FieldFilterTest {
+    private static final String VALUE = """
+            {"id":9007199254740993,"big":"10","zip":"007","none":null,"a.b":true,"key":1,"day":"2026-03-01",
+             "lines":[{"sku":"a b","price":2.50},{"sku":"c","price":10}]}""";
+    private static final DecodedRecord RECORD = DecodedRecord.raw(new ConsumerRecord(
+            new TopicPartition("t", 0), new LogRecord(0, 0, UTF_8.encode("k1"), UTF_8.encode(VALUE), List.of()), 0));
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "id=9007199254740993", "big>9", "zip=007", "none=null", "\"a.b\"=true", "key=k1", "value.key == 1", "\"key\"=1",
+        "day>=2026-02", "lines.price=2.5", "lines[1].sku=c", "lines.sku~ b", "lines.sku!=c"
+    })
+    void shouldMatch(String filter) {
+        assertThat(FieldFilter.parse(filter).matches(RECORD)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "id=9007199254740992", "zip=7", "none=\"null\"", "none>a", "missing!=1", "key=1", "day>1", "lines[0].sku=c", "lines[2].sku=c"
+    })
+    void shouldNotMatch(String filter) {
+        assertThat(FieldFilter.parse(filter).matches(RECORD)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "id", "=1", "a..b=1", "a[x]=1", "a<>1", "a=>1", "a=~b"})
+    void shouldRefuse(String filter) {
+        assertThatThrownBy(() -> FieldFilter.parse(filter)).isInstanceOf(IllegalArgumentException.class);
+    }
+}
