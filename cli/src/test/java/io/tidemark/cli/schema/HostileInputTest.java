@@ -18,11 +18,10 @@ final class HostileInputTest {
         Path log = directory.resolve("log");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xms256m",
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
-                        // Otherwise a busy machine delays the compiler, and the measured thread interprets for longer.
-                        "-Xbatch",
                         "-cp",
                         System.getProperty("java.class.path"),
                         HostileInputs.class.getName(),
@@ -31,7 +30,7 @@ final class HostileInputTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            boolean passed = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;
+            boolean passed = process.waitFor(100, TimeUnit.SECONDS) && process.exitValue() == 0;
             assertThat(passed).as("seed %d%n%s", seed, Files.readString(log, ISO_8859_1)).isTrue();
         } finally {
             process.destroyForcibly();

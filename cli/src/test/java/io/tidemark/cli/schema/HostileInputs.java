@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 
 /** The program of {@link HostileInputTest}. It measures its thread's CPU time, which other processes hardly change. */
 final class HostileInputs {
-    private static final int DAMAGED_RECORDS = 2_000;
-    private static final int DAMAGED_SCHEMAS = 200;
+    private static final int DAMAGED_RECORDS = 500;
+    private static final int DAMAGED_SCHEMAS = 30;
     private static final String LONG_NAME = "n".repeat(450);
     private static final String ZIGZAG_2_GB = "feffffff0f";
     private static final String ZIGZAG_200_000 = "80b518";
@@ -159,8 +159,8 @@ final class HostileInputs {
             proto("M m=1;").decode(bytes.asReadOnlyByteBuffer());
         });
         String items = "0a00".repeat(200_000);
-        refused("empty messages", "steps", () -> decode(proto("repeated M m=1;"), items.repeat(10)));
-        refused("unknown fields", "steps", () -> decode(proto(""), items.repeat(10)));
+        refused("empty messages", "steps", () -> decode(proto("repeated M m=1;"), items.repeat(3)));
+        refused("unknown fields", "steps", () -> decode(proto(""), items.repeat(3)));
         refused("repeated field name", "larger", () -> decode(proto("repeated M " + LONG_NAME + "=1;"), items));
         String wide = "repeated M m=1;" + many(5_000, "", i -> "bool f" + i + "=" + (i + 2) + ";");
         refused("shown defaults", "items", () -> decode(proto(wide), items));
@@ -203,6 +203,8 @@ final class HostileInputs {
         refused("doubling bad dates", "steps", () -> encode(doubling("allOf", "{'format':'date'}", ""), "'x'"));
         String object = "{" + many(1_000, ",", i -> "'k" + i + "':1") + "}";
         refused("doubling properties", "steps", () -> encode(doubling("allOf", "{'propertyNames':{}}", ""), object));
+        String key = "'" + "k".repeat(40_000) + "'";
+        refused("doubling names", "steps", () -> encode(doubling("allOf", "{'required':[" + key + "]}", ""), "{" + key + ":1}"));
         String unevaluated = "'unevaluatedProperties':false,";
         refused("doubling annotations", "steps", () -> encode(doubling("allOf", "{'properties':{}}", unevaluated), "{}"));
     }

@@ -26,6 +26,7 @@ final class ProtoFileTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             int32 a_b=1; string s=2; repeated M r=3; M m=4; optional bool o=5; | {'a_b':0,'s':'','r':[]} | ``
             optional int32 f=1; oneof o {bool a=2; M b=3;} | {'f':0,'a':false} | 08001000
+            bool f=010; bool g=0x9; | {'f':true,'g':true} | 40014801
             uint64 f=1; | {'f':'18446744073709551615'} | 08ffffffffffffffffff01
             sint32 f=1; fixed32 g=2; | {'f':-1,'g':4294967295} | 080115ffffffff
             float f=1; float g=2; | {'f':'NaN','g':-0.0} | 0d0000c07f1500000080

@@ -104,7 +104,11 @@ final class Meter {
             long digits = number.precision() + Math.abs((long) number.scale());
             return digits * digits / 16;
         }
-        return node.isTextual() ? node.textValue().length() / 8 : 2L * node.size();
+        long characters = node.isTextual() ? node.textValue().length() : 0;
+        for (Map.Entry<String, JsonNode> property : node.properties()) {
+            characters += property.getKey().length();
+        }
+        return characters / 8 + 2L * node.size();
     }
 
     private static long deepWeight(JsonNode node) {
@@ -130,7 +134,7 @@ final class Meter {
             this.validator = validator;
             String keyword = validator.getKeyword();
             compares = COMPARE_VALUES.contains(keyword);
-            boolean readsAll = keyword.equals("const") || keyword.startsWith("dependen");
+            boolean readsAll = keyword.equals("const") || keyword.equals("required") || keyword.startsWith("dependen");
             ownSteps = STEPS_PER_KEYWORD + (readsAll ? deepWeight(argument) : weight(argument));
         }
 
@@ -150,7 +154,7 @@ final class Meter {
                 addHashing(node);
             } else if (getKeyword().equals("format")) {
                 // A parser that fails fills a stack trace.
-                add(10 * (depth + weight(node)));
+                add(30 * (depth + weight(node)));
             }
             // For multipleOf the library would round an integer to a double.
             boolean needsDecimal = node.isIntegralNumber() && getKeyword().equals("multipleOf");

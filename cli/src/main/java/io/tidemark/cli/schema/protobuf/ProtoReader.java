@@ -50,7 +50,7 @@ final class ProtoReader {
         }
         JsonObject object = new JsonObject();
         for (FieldDescriptor field : type.getFields()) {
-            walk.addSteps(2);
+            walk.addSteps(5);
             List<ByteString> parts = fields.of(field);
             if (parts.isEmpty() && field.hasPresence() && !field.isRequired()) {
                 continue;

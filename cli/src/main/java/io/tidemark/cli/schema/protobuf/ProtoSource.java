@@ -3,11 +3,15 @@ package io.tidemark.cli.schema.protobuf;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Prepares text for Wire's parser, which recurses without a limit, and takes quadratic time for comments and long names. */
 final class ProtoSource {
     /** As for messages in protoc. */
     private static final int MAX_BRACKETS = 32;
+
+    private static final Pattern OCTAL = Pattern.compile("-?0[0-7]{1,20}+(?![\\w.])");
 
     private final String text;
     private final StringBuilder kept = new StringBuilder();
@@ -34,6 +38,7 @@ final class ProtoSource {
     }
 
     private void scan(SchemaSize size) throws SchemaException {
+        Matcher octal = OCTAL.matcher(text);
         int depth = 0;
         int word = 0;
         while (at < text.length()) {
@@ -51,6 +56,10 @@ final class ProtoSource {
                 copyString(c);
             } else if (c == '/') {
                 blankComment();
+            } else if (word == 1 && octal.region(at, text.length()).lookingAt()) {
+                // Protobuf reads 010 as 8, and Wire as 10.
+                kept.append(Long.parseLong(octal.group(), 8));
+                at = octal.end();
             } else {
                 kept.append(text.charAt(at++));
             }

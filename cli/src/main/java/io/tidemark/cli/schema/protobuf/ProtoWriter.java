@@ -52,7 +52,7 @@ final class ProtoWriter {
     }
 
     private ByteString message(Descriptor type, JsonElement value) throws IOException, SchemaException {
-        walk.addSteps(STEPS_PER_MESSAGE + 4L * type.getFields().size());
+        walk.addSteps(STEPS_PER_MESSAGE + 8L * type.getFields().size());
         WellKnown form = WellKnown.of(type);
         Map<String, JsonElement> rest = new LinkedHashMap<>(form.toFields(value, walk).asMap());
         if (form == WellKnown.ANY) {
@@ -85,7 +85,12 @@ final class ProtoWriter {
     private @Nullable JsonElement take(FieldDescriptor field, Map<String, JsonElement> rest) throws SchemaException {
         JsonElement given = rest.remove(field.getName());
         String alias = field.getJsonName();
-        if (!rest.containsKey(alias) || field.getContainingType().findFieldByName(alias) != null) {
+        if (!rest.containsKey(alias)) {
+            return given;
+        }
+        // This lookup searches every import.
+        walk.addSteps(STEPS_PER_MESSAGE);
+        if (field.getContainingType().findFieldByName(alias) != null) {
             return given;
         }
         if (given != null) {
