@@ -10,6 +10,7 @@ import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.model.mirror.MirrorLink;
+import io.tidemark.registry.TestRegistry;
 import io.tidemark.systemtests.CommandLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -73,6 +74,7 @@ final class ConsoleIT {
 
     private Chromium chromium;
     private LocalCluster cluster;
+    private TestRegistry registry;
     private ConsoleProcess console;
     private Browser browser;
     private PageRules rules;
@@ -89,7 +91,9 @@ final class ConsoleIT {
         cluster = LocalCluster.openOrCreate(
                 directory.resolve("cluster"), new LocalCluster.Plan(3, "256m", settings, ""), line -> {});
         cluster.start();
-        console = new ConsoleProcess(directory, List.of("-b", cluster.bootstrap(), "--allow-changes"));
+        registry = new TestRegistry();
+        console = new ConsoleProcess(
+                directory, List.of("-b", cluster.bootstrap(), "--registry=" + registry.url(), "--allow-changes"));
         commands = CommandLine.inThisJvm(directory);
         tidemark("cluster", "health", "--wait-healthy");
         tidemark("topic", "create", "orders", "-p", "3", "-r", "3");
@@ -99,6 +103,7 @@ final class ConsoleIT {
     @AfterAll
     void stop() {
         try (Chromium endedBrowser = chromium;
+                TestRegistry endedRegistry = registry;
                 ConsoleProcess endedConsole = console) {
             if (cluster != null) {
                 cluster.killAll();
@@ -448,6 +453,19 @@ final class ConsoleIT {
     final class Chores extends ChoreCases {
         Chores() {
             super(rules, console, applications, ConsoleIT.this::tidemark, check -> await().untilAsserted(check::run));
+        }
+    }
+
+    @Nested
+    final class Records extends RecordCases {
+        Records() {
+            super(
+                    ConsoleIT.this.rules,
+                    ConsoleIT.this.console,
+                    ConsoleIT.this.applications,
+                    ConsoleIT.this::tidemark,
+                    check -> await().untilAsserted(check::run),
+                    registry);
         }
     }
 
