@@ -63,12 +63,20 @@ record StoredRecord(TopicPartition partition, long offset) {
         while (clock.monotonicNs() - startNs < timeout.toNanos()) {
             List<ConsumerRecord> records = consumer.poll(POLL, 1);
             if (!records.isEmpty() && records.get(0).offset() == offset) {
-                return records.get(0).record();
+                return requireCopyable(records.get(0).record());
             } else if (consumer.position(partition) > offset) {
                 throw failure(ExitCode.FAILED, "compaction has removed it, or it is a transaction's marker");
             }
         }
         throw failure(ExitCode.TIMED_OUT, "no response within " + timeout.toSeconds() + " s");
+    }
+
+    /** Brokers store any bytes as a header's name, but the client has replaced those that are not UTF-8. */
+    private LogRecord requireCopyable(LogRecord record) {
+        if (record.headers().stream().anyMatch(header -> header.key().indexOf('\ufffd') >= 0)) {
+            throw failure(ExitCode.FAILED, "a header's name is not UTF-8 or has U+FFFD, so a copy might differ");
+        }
+        return record;
     }
 
     private String what() {

@@ -122,7 +122,7 @@ final class RecordCommandsIT extends CommandsIT {
         brokers.createTopic("dead", 1, Map.of());
         brokers.createTopic("revived", 3, Map.of());
         ByteBuffer binary = ByteBuffer.wrap(new byte[] {0, (byte) 0xff});
-        List<Header> headers = List.of(new Header("\0\ufffd", binary, binary), new Header("", null));
+        List<Header> headers = List.of(new Header("\0ü", binary), new Header("", null));
         ProducerConfig config = ProducerConfig.of(List.of(brokers.listenerOf(1)));
         try (Producer producer = Tidemark.producer(config.withTransactions("dead", ThreeBrokersIT.PATIENCE))) {
             producer.initTransactions();
@@ -141,7 +141,8 @@ final class RecordCommandsIT extends CommandsIT {
         assertThat(copy.headers()).isEqualTo(headers);
         assertThat(copy.timestampMs()).isGreaterThanOrEqualTo(beginMs);
         patiently().until(() -> run("produce revived --copy-from dead/0/1").err().contains("marker"));
-        ok("produce dead --value next");
+        ok("produce dead --input json", "{\"value\":\"\",\"headers\":[{\"key\":\"\ufffd\",\"value\":null}]}");
+        assertThat(run("produce revived --copy-from dead/0/2").err()).contains("a header's name is not UTF-8");
         assertThat(run("produce revived --copy-from dead/0/1").err()).contains("marker");
         assertThat(run("produce revived --copy-from dead/0/3").err()).contains("the log ends before offset 3");
     }
