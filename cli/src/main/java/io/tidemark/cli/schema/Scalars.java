@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 /** Numbers and text between JSON and Java, without the silent conversions of Gson's getters. */
 public final class Scalars {
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+    private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]+");
     private static final int LONG_DIGITS = 20;
     private static final int STEPS_PER_DIGIT = 4;
@@ -31,6 +32,10 @@ public final class Scalars {
 
     public static boolean isBoolean(JsonElement value) {
         return value instanceof JsonPrimitive primitive && primitive.isBoolean();
+    }
+
+    public static boolean isUuid(String text) {
+        return UUID_TEXT.matcher(text).matches();
     }
 
     public static boolean isFloating(JsonElement value) {

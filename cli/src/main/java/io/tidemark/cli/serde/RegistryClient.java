@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.schema.SchemaException;
+import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.cli.schema.StrictJson;
 import io.tidemark.client.tls.IssuerClient;
@@ -116,7 +117,7 @@ final class RegistryClient {
     private List<Reference> referencesOf(JsonObject response) throws IOException, SchemaException {
         List<Reference> references = new ArrayList<>();
         if (response.get("references") instanceof JsonArray listed) {
-            References.requireWithinLimit(listed.size());
+            SchemaSize.check(0, listed.size());
             for (JsonElement each : listed) {
                 references.add(new Reference(
                         text(each, "name"), text(each, "subject"), Integer.toString(integer(each, "version"))));

@@ -4,18 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import io.tidemark.cli.schema.Scalars;
 import io.tidemark.cli.schema.SchemaException;
+import io.tidemark.cli.schema.StrictJson;
+import io.tidemark.cli.schema.Walk;
 import io.tidemark.cli.support.Output;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Numbers and UUIDs as Kafka's serializers write them: big-endian, and a UUID as text. */
@@ -27,11 +26,6 @@ enum SimpleType {
     FLOAT64(Double.BYTES),
     UUID(36),
     UUID_BYTES(16);
-
-    private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-    private static final Pattern INTEGER = Pattern.compile("-?(0|[1-9]\\d{0,18})");
-    private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d{0,399})(\\.\\d{1,1100})?([eE][+-]?\\d{1,4})?");
-    private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
     private final int sizeBytes;
 
@@ -60,60 +54,33 @@ enum SimpleType {
             case INT16 -> new JsonPrimitive(bytes.getShort());
             case INT32 -> new JsonPrimitive(bytes.getInt());
             case INT64 -> new JsonPrimitive(bytes.getLong());
-            case FLOAT32 -> json(bytes.getFloat());
-            case FLOAT64 -> json(bytes.getDouble());
+            case FLOAT32 -> Scalars.ofFloating(bytes.getFloat());
+            case FLOAT64 -> Scalars.ofFloating(bytes.getDouble());
             case UUID -> new JsonPrimitive(uuid(UTF_8.decode(bytes).toString()));
             case UUID_BYTES -> new JsonPrimitive(new UUID(bytes.getLong(), bytes.getLong()).toString());
         };
     }
 
-    private static JsonElement json(Number number) {
-        return Double.isFinite(number.doubleValue()) ? new JsonPrimitive(number) : new JsonPrimitive(number.toString());
-    }
-
-    /** The text may be in quotes. */
-    byte[] encode(String input) throws SchemaException {
-        String text = input.strip();
-        if (text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")) {
-            text = text.substring(1, text.length() - 1);
-        }
+    /** Takes JSON; a UUID needs no quotes. */
+    byte[] encode(String text) throws SchemaException {
+        boolean isBareUuid = (this == UUID || this == UUID_BYTES) && !text.contains("\"");
+        JsonElement json = isBareUuid ? new JsonPrimitive(text.strip()) : StrictJson.parse(text);
         ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
+        Walk walk = new Walk();
         return switch (this) {
-            case INT16 -> bytes.putShort(integer(text).shortValue()).array();
-            case INT32 -> bytes.putInt(integer(text).intValue()).array();
-            case INT64 -> bytes.putLong(integer(text).longValue()).array();
-            case FLOAT32 -> bytes.putFloat((float) floating(text)).array();
-            case FLOAT64 -> bytes.putDouble(floating(text)).array();
+            case INT16 -> bytes.putShort((short) Scalars.integer(json, Short.SIZE, true, walk)).array();
+            case INT32 -> bytes.putInt((int) Scalars.integer(json, Integer.SIZE, true, walk)).array();
+            case INT64 -> bytes.putLong(Scalars.integer(json, Long.SIZE, true, walk)).array();
+            case FLOAT32 -> bytes.putFloat((float) Scalars.floating(json, true, walk)).array();
+            case FLOAT64 -> bytes.putDouble(Scalars.floating(json, false, walk)).array();
             // Kafka's serializer writes lower case, and a key's bytes choose its partition.
-            case UUID -> uuid(text).toLowerCase(Locale.ROOT).getBytes(UTF_8);
-            case UUID_BYTES -> HexFormat.of().parseHex(uuid(text).replace("-", ""));
+            case UUID -> uuid(Scalars.string(json, walk)).toLowerCase(Locale.ROOT).getBytes(UTF_8);
+            case UUID_BYTES -> HexFormat.of().parseHex(uuid(Scalars.string(json, walk)).replace("-", ""));
         };
     }
 
-    private BigInteger integer(String text) throws SchemaException {
-        int bits = sizeBytes * Byte.SIZE;
-        if (!INTEGER.matcher(text).matches() || new BigInteger(text).bitLength() >= bits) {
-            long max = Long.MAX_VALUE >> (Long.SIZE - bits);
-            throw new SchemaException("expected an integer from " + (-max - 1) + " to " + max);
-        }
-        return new BigInteger(text);
-    }
-
-    private double floating(String text) throws SchemaException {
-        if (NOT_FINITE.contains(text)) {
-            return Double.parseDouble(text);
-        } else if (!DECIMAL.matcher(text).matches()) {
-            throw new SchemaException("expected a number, such as 1.5");
-        }
-        double number = this == FLOAT32 ? Float.parseFloat(text) : Double.parseDouble(text);
-        if (Double.isInfinite(number) || (number == 0 && new BigDecimal(text).signum() != 0)) {
-            throw new SchemaException("the number is outside the range of " + word());
-        }
-        return number;
-    }
-
     private static String uuid(String text) throws SchemaException {
-        if (!UUID_TEXT.matcher(text).matches()) {
+        if (!Scalars.isUuid(text)) {
             throw new SchemaException("expected a UUID: groups of 8, 4, 4, 4 and 12 hex digits");
         }
         return text;

@@ -35,7 +35,7 @@ final class SimpleTypeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "int16, 32768", "int32, 1.000", "int32, 010", "int64, 9223372036854775808", "float32, 1e39", "float32, 1e-50",
+        "int16, 32768", "int32, 1.5", "int32, 010", "int64, 9223372036854775808", "float32, 1e39", "float32, 1e-50",
         "float64, 1d", "float64, '1,5'", "uuid, 1-1-1-1-1"
     })
     void shouldRefuseWhatItWouldChange(String type, String text) {

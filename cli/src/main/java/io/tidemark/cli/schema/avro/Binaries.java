@@ -14,14 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 
 /** The JSON of {@code bytes} and {@code fixed}: a decimal, a UUID, or one character for each byte as in Avro's own JSON. */
 final class Binaries {
-    private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-
     private Binaries() {}
 
     static JsonElement toJson(Schema type, byte[] bytes, Walk walk) throws SchemaException {
@@ -62,7 +59,7 @@ final class Binaries {
 
     static String uuid(JsonElement value, Walk walk) throws SchemaException {
         String text = Scalars.string(value, walk);
-        if (!UUID_TEXT.matcher(text).matches()) {
+        if (!Scalars.isUuid(text)) {
             throw walk.expected("a UUID", value);
         }
         return text;
