@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import io.tidemark.cli.schema.Limits;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.StrictJson;
 import io.tidemark.cli.support.Output;
@@ -31,12 +32,18 @@ public record DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
         if (get(part) instanceof Decoded.Value decoded) {
             return decoded.json();
         }
-        String text = text(part);
+        String text = isTooLarge(part) ? null : text(part);
         try {
             return text == null ? null : StrictJson.parse(text);
         } catch (SchemaException e) {
             return null;
         }
+    }
+
+    /** Too large to be copied and parsed. */
+    boolean isTooLarge(Part part) {
+        ByteBuffer bytes = part.of(source.record());
+        return bytes != null && bytes.remaining() > Limits.MAX_VALUE_BYTES;
     }
 
     /** JSON on one line if the part is decoded, else its bytes as UTF-8. */

@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ public final class FieldFilter {
 
     /** Bounded, because parsing a number takes quadratic time. Leading zeros make a code, which is text. */
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,399})(\\.\\d{1,400})?([eE][+-]?\\d{1,4})?");
+
+    private static final Set<String> WRAPPERS = Set.of("int", "long", "float", "double", "string", "bytes");
 
     private final Part part;
     private final List<Step> path;
@@ -67,7 +70,7 @@ public final class FieldFilter {
 
     /** Whether the field is looked for in bytes that have neither a schema nor JSON, such as Avro without a prefix. */
     public boolean cannotRead(DecodedRecord record) {
-        return !path.isEmpty()
+        return (!path.isEmpty() || record.isTooLarge(part))
                 && record.get(part) instanceof Decoded.Raw
                 && part.of(record.source().record()) != null
                 && record.json(part) == null;
@@ -76,7 +79,7 @@ public final class FieldFilter {
     /** Plain text counts as one string. */
     public boolean matches(DecodedRecord record) {
         JsonElement json = record.json(part);
-        if (json == null && record.get(part) instanceof Decoded.Raw) {
+        if (json == null && record.get(part) instanceof Decoded.Raw && !record.isTooLarge(part)) {
             String text = record.text(part);
             json = text == null ? JsonNull.INSTANCE : new JsonPrimitive(text);
         }
@@ -90,10 +93,17 @@ public final class FieldFilter {
                     ? step.index() < items.size() && matchesFrom(items.get(step.index()), depth + 1)
                     : items.asList().stream().anyMatch(item -> matchesFrom(item, depth));
         } else if (step == null) {
-            return holdsFor(json);
+            return holdsFor(unwrapped(json));
         }
         JsonElement field = step.name() != null && json instanceof JsonObject object ? object.get(step.name()) : null;
         return field != null && matchesFrom(field, depth + 1);
+    }
+
+    /** An Avro union can wrap a value in the name of its type. */
+    private static JsonElement unwrapped(JsonElement json) {
+        return json instanceof JsonObject object && object.size() == 1 && WRAPPERS.containsAll(object.keySet())
+                ? object.asMap().values().iterator().next()
+                : json;
     }
 
     /** A string that holds a number counts as one, because 64-bit integers and decimals can be strings in JSON. */

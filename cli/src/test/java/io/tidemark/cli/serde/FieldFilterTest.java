@@ -4,24 +4,36 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.cli.schema.Limits;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
+import java.nio.ByteBuffer;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FieldFilterTest {
     private static final String VALUE = """
             {"id":9007199254740993,"big":"10","zip":"007","none":null,"a.b":true,"key":1,"day":"2026-03-01",
-             "lines":[{"sku":"a b","price":2.50},{"sku":"c","price":10}]}""";
+             "amount":{"long":1},"lines":[{"sku":"a b","price":2.50},{"sku":"c","price":10}]}""";
     private static final DecodedRecord RECORD = DecodedRecord.raw(new ConsumerRecord(
             new TopicPartition("t", 0), new LogRecord(0, 0, UTF_8.encode("k1"), UTF_8.encode(VALUE), List.of()), 0));
+
+    @Test
+    void shouldNotParseAValueAboveTheLimit() {
+        LogRecord large = new LogRecord(0, 0, null, ByteBuffer.allocate(Limits.MAX_VALUE_BYTES + 1), List.of());
+        DecodedRecord record = DecodedRecord.raw(new ConsumerRecord(new TopicPartition("t", 0), large, 0));
+
+        assertThat(FieldFilter.parse("value!=1").matches(record)).isFalse();
+        assertThat(FieldFilter.parse("value!=1").cannotRead(record)).isTrue();
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {
         "id=9007199254740993", "big>9", "zip=007", "none=null", "\"a.b\"=true", "key=k1", "value.key == 1", "\"key\"=1",
-        "day>=2026-02", "lines.price=2.5", "lines[1].sku=c", "lines.sku~ b", "lines.sku!=c"
+        "day>=2026-02", "lines.price=2.5", "lines[1].sku=c", "lines.sku~ b", "lines.sku!=c", "amount=1", "amount.long=1"
     })
     void shouldMatch(String filter) {
         assertThat(FieldFilter.parse(filter).matches(RECORD)).isTrue();
