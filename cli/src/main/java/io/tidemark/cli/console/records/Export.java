@@ -25,6 +25,9 @@ final class Export {
     static final String CSV = "csv";
     static final long MAX_BYTES = 250_000_000;
 
+    /** A row is built in the heap, where escapes and copies make it many times the size of its record. */
+    static final int MAX_RECORD_BYTES = 8_000_000;
+
     /** Leaves time for the transfer: the listener ends a response after five minutes. */
     static final Duration MAX_TIME = Duration.ofMinutes(3);
 
@@ -141,6 +144,7 @@ final class Export {
             throw refusal(outage.reason(), "repeat it when the registry is back, or choose raw bytes as the format");
         }
         if (match != null) {
+            requireRoomFor(record);
             try {
                 rows.add(match);
             } catch (IOException e) {
@@ -149,6 +153,15 @@ final class Export {
             written++;
         }
         return true;
+    }
+
+    private static void requireRoomFor(ConsumerRecord record) {
+        if (Match.sizeOf(record.record()) > MAX_RECORD_BYTES) {
+            throw refusal(
+                    "the record at offset " + record.offset() + " of partition " + record.partition().partition()
+                            + " has more than " + Units.bytes(MAX_RECORD_BYTES),
+                    "download its value from its page, or use tidemark consume");
+        }
     }
 
     private boolean hasTime() {

@@ -120,6 +120,8 @@ final class ExportTest {
         maxBytes = 1_000;
         assertRefused("it has more than 1.0 kB");
         maxBytes = Export.MAX_BYTES;
+        topic.partition(0).add(0, "k", "x".repeat(Export.MAX_RECORD_BYTES));
+        assertRefused("the record at offset 100 of partition 0 has more than 8.0 MB");
         topic.beforeEachCall = () -> clock.advance(Export.MAX_TIME.dividedBy(3));
         assertRefused("it takes more than 3 minutes");
         topic.beforeEachCall = () -> topic.partition(0).start++;
