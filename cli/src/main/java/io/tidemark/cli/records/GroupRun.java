@@ -127,13 +127,23 @@ final class GroupRun implements MemberRun, RebalanceListener {
 
     private void print(List<ConsumerRecord> records, OutputStream out) throws IOException {
         int count = 0;
-        while (count < records.size() && !isAtLimit()) {
-            if (printer.write(records.get(count++), out)) {
-                printed.incrementAndGet();
+        CommandFailure refusal = null;
+        try {
+            while (count < records.size() && !isAtLimit()) {
+                if (printer.write(records.get(count), out)) {
+                    printed.incrementAndGet();
+                }
+                count++;
             }
+        } catch (CommandFailure e) {
+            // The records before the refused one are still committed.
+            refusal = e;
         }
         out.flush();
         advance(records.subList(count, records.size()));
+        if (refusal != null) {
+            throw refusal;
+        }
     }
 
     /** Positions also cover compacted offsets, and a start at the end of the log, which the next owner would find later. */

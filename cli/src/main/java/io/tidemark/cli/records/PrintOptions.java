@@ -50,7 +50,7 @@ final class PrintOptions {
 
     /** @throws CommandFailure if the options are wrong */
     RecordPrinter printer(ParseResult parsed) {
-        return new RecordPrinter(decoding.decoder(parsed), decoding.filter(parsed), layout(parsed));
+        return new RecordPrinter(decoding.decoder(parsed), decoding.filter(parsed), layout(parsed), parsed.hasMatchedOption("--group"));
     }
 
     private RecordPrinter.Layout layout(ParseResult parsed) {

@@ -2,7 +2,9 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.serde.DecodedRecord;
 import io.tidemark.cli.serde.FieldFilter;
+import io.tidemark.cli.serde.Part;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code --grep} and {@code --where}: all of them must match. */
@@ -14,6 +16,12 @@ record RecordFilter(@Nullable String text, List<FieldFilter> fields) {
             }
         }
         return text == null || record.contains(text);
+    }
+
+    /** Whether the record could match once the registry responds. */
+    boolean mayMatchLater(DecodedRecord record) {
+        return Stream.of(Part.values()).anyMatch(record::mayDecodeLater)
+                && fields.stream().allMatch(field -> record.mayDecodeLater(field.part()) || field.matches(record));
     }
 
     /** Whether a field is looked for in a part that has neither a schema nor JSON. */

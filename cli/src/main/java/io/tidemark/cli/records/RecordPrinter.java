@@ -3,6 +3,8 @@ package io.tidemark.cli.records;
 import io.tidemark.cli.serde.Decoded;
 import io.tidemark.cli.serde.DecodedRecord;
 import io.tidemark.cli.serde.Part;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.consumer.ConsumerRecord;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,6 +20,7 @@ final class RecordPrinter implements ConsumeRun.Printer {
     private final Function<ConsumerRecord, DecodedRecord> decoder;
     private final RecordFilter filter;
     private final Layout layout;
+    private final boolean commits;
     private final Set<String> reasons = new HashSet<>();
     private Consumer<String> warnings = text -> {};
     private long failed;
@@ -28,10 +31,12 @@ final class RecordPrinter implements ConsumeRun.Printer {
         void write(DecodedRecord record, OutputStream out) throws IOException;
     }
 
-    RecordPrinter(Function<ConsumerRecord, DecodedRecord> decoder, RecordFilter filter, Layout layout) {
+    /** @param commits whether a record that is left out is never read again */
+    RecordPrinter(Function<ConsumerRecord, DecodedRecord> decoder, RecordFilter filter, Layout layout, boolean commits) {
         this.decoder = decoder;
         this.filter = filter;
         this.layout = layout;
+        this.commits = commits;
     }
 
     void warnThrough(Consumer<String> target) {
@@ -47,6 +52,11 @@ final class RecordPrinter implements ConsumeRun.Printer {
         boolean isWanted = filter.matches(decoded);
         if (isWanted) {
             layout.write(decoded, out);
+        } else if (commits && filter.mayMatchLater(decoded)) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    "stopped before the record " + place(record) + ": the filter needs its schema from the registry",
+                    "run the command again when the registry responds; the group continues at that record");
         } else if (!hasWarnedOfNoFields && filter.cannotRead(decoded)) {
             hasWarnedOfNoFields = true;
             warnings.accept("warning: --where skips records that have neither a schema nor JSON, as " + place(record));

@@ -40,6 +40,11 @@ public record DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
         }
     }
 
+    /** Whether the part was not decoded for a reason that may pass. */
+    public boolean mayDecodeLater(Part part) {
+        return get(part) instanceof Decoded.Failed failed && failed.isTransient();
+    }
+
     /** Too large to be copied and parsed. */
     boolean isTooLarge(Part part) {
         ByteBuffer bytes = part.of(source.record());

@@ -68,6 +68,10 @@ public final class FieldFilter {
         return new FieldFilter(part, path, comparison.group(1), comparison.group(2));
     }
 
+    public Part part() {
+        return part;
+    }
+
     /** Whether the field is looked for in bytes that have neither a schema nor JSON, such as Avro without a prefix. */
     public boolean cannotRead(DecodedRecord record) {
         return (!path.isEmpty() || record.isTooLarge(part))

@@ -109,6 +109,11 @@ final class RecordCommandsIT extends CommandsIT {
             ok("produce avro -K = -Z" + encode, lines);
 
             String consume = "tidemark consume avro --key-format int64 --registry " + registry.url();
+            registry.failWith(503);
+            assertThat(shell(consume + " -g filtered -e --where 'id>1' 2>&1 || echo exit $?"))
+                    .contains("stopped before the record in partition 0 at offset 0", "exit 1");
+            registry.recover();
+            assertThat(shell(consume + " --queue decoded -n 1")).isEqualTo("{\"id\":1}\n");
             assertThat(shell(consume + " -g filtered -n 2 --where 'id>1' -f '%o %k %v\\n'"))
                     .isEqualTo("1 2 {\"id\":2}\n3 4 {\"id\":4}\n");
             ok("produce again --input json" + encode, shell(consume + " -o start -e --output json"));
