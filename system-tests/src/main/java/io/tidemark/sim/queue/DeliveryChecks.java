@@ -14,8 +14,10 @@ final class DeliveryChecks {
     private final SourceLog log;
     private final SortedMap<Long, OffsetHistory> offsets = new TreeMap<>();
 
-    /** The tick of the last committed claim. */
-    private long claimed;
+    /** Commits are seen only after their event, so the last claim lies between this tick and {@link #claimedBefore}. */
+    private long claimedAfter;
+
+    private long claimedBefore;
 
     /** The tick of the last seek or loss of state. Requests that had arrived by then bind nobody. */
     private long restarted;
@@ -30,7 +32,8 @@ final class DeliveryChecks {
     }
 
     void onClaim() {
-        claimed = queue.tick();
+        claimedAfter = queue.eventBegan;
+        claimedBefore = queue.tick();
     }
 
     void restart() {
@@ -155,15 +158,15 @@ final class DeliveryChecks {
         int limit = queue.settings.deliveryLimit();
         return history.deliveries.stream()
                         .anyMatch(each -> each.count >= limit
-                                && each.exchange.responded > claimed
+                                && each.exchange.responded > claimedAfter
                                 && mayHaveFailed(history, each))
                 || (storedCount >= limit
-                        && history.acksSince(claimed, Acknowledgement.Type.RELEASE, Acknowledgement.Type.RENEW)
+                        && history.acksSince(claimedAfter, Acknowledgement.Type.RELEASE, Acknowledgement.Type.RENEW)
                                 .anyMatch(ack -> ack.exchange.isNative()));
     }
 
     private boolean hasNewClaim(Delivery delivery) {
-        return claimed > delivery.exchange.arrived;
+        return claimedBefore > delivery.exchange.arrived;
     }
 
     /** Whether its member may have released it, closed, or outlasted the lock. */

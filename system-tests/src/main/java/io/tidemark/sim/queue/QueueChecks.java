@@ -52,6 +52,7 @@ final class QueueChecks {
         shard.follow(this::onLoss, this::onCommitted);
         due.forEach(Runnable::run);
         due.clear();
+        queue.eventBegan = queue.tick();
     }
 
     private void discover(TopicPartition partition) {

@@ -42,6 +42,9 @@ final class SimQueue {
     /** Whether the faults have ended. */
     boolean isHealed;
 
+    /** A tick between the last event and the present one. */
+    long eventBegan;
+
     private long ticks;
 
     SimQueue(SimCluster cluster, ClientSite site, SimPlan plan) {
