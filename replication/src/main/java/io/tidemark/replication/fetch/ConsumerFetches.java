@@ -346,7 +346,7 @@ final class ConsumerFetches {
             pass.waits.add(new DelayedFetch.Wait(
                     partition::view,
                     now -> partition.consumerReads().serves(now, entry),
-                    hasMoved(partition, entry.fetchOffset(), tierWakeUps),
+                    hasMoved(partition, entry, tierWakeUps),
                     data.leaderEpoch(),
                     before.truncations(),
                     data.fetchPosition()));
@@ -367,8 +367,12 @@ final class ConsumerFetches {
                 pass.reads.lease().ranges().sizeOf(data.batches()));
     }
 
-    private static BooleanSupplier hasMoved(Partition partition, long offset, long tierWakeUps) {
+    private static BooleanSupplier hasMoved(Partition partition, ConsumerFetch.Entry entry, long tierWakeUps) {
         ReplicaTier tier = partition.tier();
+        if (tier.hidesEndOf(entry.lastFetchedEpoch())) {
+            return () -> !tier.mayHideLossOf(entry.lastFetchedEpoch());
+        }
+        long offset = entry.fetchOffset();
         return tier.holds(offset)
                 ? () -> tier.wakeUps() != tierWakeUps || !tier.holds(offset)
                 : () -> partition.log().startOffset() > offset;

@@ -83,7 +83,8 @@ public final class FetchSessions {
         if (!entry.mayRedirect()
                 || !settings.followerReads()
                 || entry.rack().isEmpty()
-                || entry.rack().equals(settings.rack())) {
+                || entry.rack().equals(settings.rack())
+                || leader.tier().mayHaveLost(entry.lastFetchedEpoch())) {
             return -1;
         }
         PartitionView view = leader.view();

@@ -148,9 +148,13 @@ public final class ConsumerReads {
         return isStillValid(view) ? read : refusedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER, view());
     }
 
-    /** Whether the replica with this view serves the entry's consumer: as the leader, or as a follower in its rack. */
+    /**
+     * Whether the replica with this view serves the entry's consumer: as the leader, or as a follower in its rack. A follower does not know
+     * the tier's epochs, so it would miss a truncation that it has evicted.
+     */
     public boolean serves(PartitionView view, ConsumerFetch.Entry entry) {
-        return view.servesConsumers() || permit.serves(view, entry.rack());
+        return view.servesConsumers()
+                || (permit.serves(view, entry.rack()) && !replica.tier().mayHaveLost(entry.lastFetchedEpoch()));
     }
 
     private ConsumerRead readAsFollower(

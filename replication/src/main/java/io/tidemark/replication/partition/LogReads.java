@@ -93,7 +93,7 @@ final class LogReads {
     private @Nullable ConsumerRead withoutBatches(
             ConsumerFetch.Entry entry, PartitionView view, Isolation isolation, int maxBytes) {
         long offset = entry.fetchOffset();
-        if (view.servesConsumers() && tier.hidesEndOf(entry.lastFetchedEpoch())) {
+        if (tier.hidesEndOf(entry.lastFetchedEpoch())) {
             return waiting(view);
         }
         Optional<EpochEnd> diverging = Fencing.divergence(tier.epochs(), entry.lastFetchedEpoch(), offset);

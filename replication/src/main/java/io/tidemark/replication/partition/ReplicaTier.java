@@ -126,18 +126,23 @@ public final class ReplicaTier {
         return range == null ? log.epochs() : new TieredEpochs(range.epochs(), log);
     }
 
-    /** Whether an election may have lost records of that epoch, and {@link #epochs} may not show it yet. That hurries the opening. */
-    public boolean mayHideLossOf(int epoch) {
-        return epoch < lossEpoch && isUnopened();
+    /** Whether an election may have lost records of that epoch. Only a leader that has opened the tier is sure to know which. */
+    public boolean mayHaveLost(int epoch) {
+        return epoch >= 0 && epoch < lossEpoch && isTiered();
     }
 
-    /** Whether a leader needs the tier to tell a consumer where records of that epoch were lost: the epoch has ended in what is evicted. */
-    boolean hidesEndOf(int epoch) {
-        if (epoch < 0 || epoch >= lossEpoch) {
+    /** Whether {@link #epochs} may not show such a loss yet. That hurries the opening. */
+    public boolean mayHideLossOf(int epoch) {
+        return mayHaveLost(epoch) && isUnopened();
+    }
+
+    /** The same for a consumer, which asks only where its last epoch ends: the local log shows that unless it is evicted. */
+    public boolean hidesEndOf(int epoch) {
+        if (!mayHideLossOf(epoch)) {
             return false;
         }
         long localStart = log.startOffset();
-        return epoch < log.epochs().epochAt(localStart) && holds(localStart - 1) && isUnopened();
+        return epoch < log.epochs().epochAt(localStart) && holds(localStart - 1);
     }
 
     /** Whether only the tier can have the offset. */

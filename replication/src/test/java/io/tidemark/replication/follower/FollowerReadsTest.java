@@ -2,16 +2,21 @@ package io.tidemark.replication.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.core.log.LeaderEpochs.EpochStart;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.fetch.TestLogs;
 import io.tidemark.replication.fetch.internal.WatchedPartitions;
+import io.tidemark.replication.internal.tier.TierRange;
 import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.replication.partition.Partition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,6 +145,34 @@ final class FollowerReadsTest {
     }
 
     @Test
+    void shouldServeAPositionFromBeforeALossInATieredLogOnlyAtTheLeader() {
+        int lostEpoch = evictAnEpochThatLostRecords();
+        openTier(lostEpoch);
+
+        assertThat(read(2, after(lostEpoch, 4)).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(awaitInSession(2, after(lostEpoch, 4))).hasSize(1);
+        assertThat(read(1, after(lostEpoch, 4)).diverging()).isEqualTo(new EpochEnd(lostEpoch, 2));
+        assertThat(cluster.broker(1).sessions().preferredReplica(leader(), after(lostEpoch, 4)))
+                .isEqualTo(-1);
+        assertThat(read(1, after(lostEpoch + 1, 4)).preferredReplica()).isEqualTo(2);
+        assertThat(offsets(read(2, after(lostEpoch + 1, 4)))).containsExactly(4L);
+    }
+
+    @Test
+    void shouldHoldAFetchJustUntilTheTierShowsItsTruncation() {
+        int lostEpoch = evictAnEpochThatLostRecords();
+        List<ConsumerFetch.Result> plain = fetch(1, 1, after(lostEpoch, 4));
+        List<Integer> inSession = awaitInSession(1, after(lostEpoch, 4));
+        assertThat(plain).isEmpty();
+        assertThat(inSession).isEmpty();
+
+        openTier(lostEpoch);
+
+        assertThat(plain).extracting(ConsumerFetch.Result::diverging).containsExactly(new EpochEnd(lostEpoch, 2));
+        assertThat(inSession).hasSize(1);
+    }
+
+    @Test
     void shouldNotRedirectBelowTheFollowersLogStart() {
         start();
         write(3);
@@ -246,6 +279,35 @@ final class FollowerReadsTest {
         cluster.create(P0, 1, 2, 3);
         cluster.elect(P0, 1, 1, 2, 3);
         cluster.advance(Duration.ofMillis(600));
+    }
+
+    /** Returns that epoch. It has the offsets 0 and 1, the next one has 2 to 4, and only 4 is local. */
+    private int evictAnEpochThatLostRecords() {
+        start();
+        write(2);
+        int lostEpoch = leader().view().leaderEpoch();
+        cluster.elect(P0, 1, 1, 2, 3);
+        write(3);
+        cluster.advance(Duration.ofMillis(600));
+        cluster.tier(P0, new TierState(1, lostEpoch + 1, 0, true));
+        cluster.advance(Duration.ofMillis(600));
+        List.of(1, 2, 3).forEach(id -> cluster.log(id, P0).advanceStartOffset(4));
+        return lostEpoch;
+    }
+
+    private void openTier(int lostEpoch) {
+        List<EpochStart> epochs = List.of(new EpochStart(lostEpoch, 0), new EpochStart(lostEpoch + 1, 2));
+        leader().tierEvents().onConfirmed(leader().tier().term().orElseThrow(), new TierRange(0, 4, 0, 0, epochs));
+        cluster.broker(1).signals().startMoved(P0);
+        cluster.settle();
+    }
+
+    private Partition leader() {
+        return cluster.broker(1).partition(P0);
+    }
+
+    private static ConsumerFetch.Entry after(int lastEpoch, long offset) {
+        return new ConsumerFetch.Entry(P0, -1, offset, lastEpoch, 10_000).inRack("r2", true);
     }
 
     private void write(int batches) {

@@ -13,6 +13,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TierState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LeaderChannel;
@@ -192,6 +193,13 @@ final class TestCluster {
         settle();
     }
 
+    /** Gives the partition this tier, in a new leader epoch. Nothing opens it. */
+    void tier(TopicPartition partition, TierState tier) {
+        PartitionState before = states.get(partition);
+        write(before.withTier(tier), before.leader(), before.leaderEpoch() + 1, before.isr());
+        settle();
+    }
+
     /** The eligible set of the states that are written from now on, while the leader is alone in sync. */
     void eligible(Integer... ids) {
         eligible = members(List.of(ids));
@@ -213,7 +221,7 @@ final class TestCluster {
                 isr.size() == 1 ? eligible : List.of(),
                 before.effectiveMinIsr(),
                 1,
-                Movement.NONE);
+                Movement.NONE).withTier(before.tier());
         states.put(before.partition(), state);
         List.copyOf(lives.keySet()).forEach(id -> push(id, state));
     }

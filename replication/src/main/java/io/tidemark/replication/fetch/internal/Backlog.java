@@ -39,7 +39,13 @@ final class Backlog {
      */
     long bytes(Partition replica, Isolation isolation) {
         PartitionView view = replica.view();
-        if (!isValid(replica, view)) {
+        if (!isServed(replica, view)) {
+            return URGENT;
+        }
+        if (replica.tier().hidesEndOf(entry.lastFetchedEpoch())) {
+            return 0;
+        }
+        if (!hasValidPosition(replica)) {
             return URGENT;
         }
         if (replica.tier().holds(entry.fetchOffset())) {
@@ -48,14 +54,16 @@ final class Backlog {
         return readable(replica.log(), view, isolation);
     }
 
-    private boolean isValid(Partition replica, PartitionView view) {
-        Log log = replica.log();
+    private boolean isServed(Partition replica, PartitionView view) {
         return replica.consumerReads().serves(view, entry)
                 && (entry.currentLeaderEpoch() == -1 || entry.currentLeaderEpoch() == view.leaderEpoch())
-                && !TopicIdCheck.fails(entry.topicId(), replica)
-                && entry.fetchOffset() >= replica.tier().logStartOffset()
+                && !TopicIdCheck.fails(entry.topicId(), replica);
+    }
+
+    private boolean hasValidPosition(Partition replica) {
+        return entry.fetchOffset() >= replica.tier().logStartOffset()
                 && (replica.consumerReads().awaitsCopy(entry)
-                        || (entry.fetchOffset() <= log.end().offset()
+                        || (entry.fetchOffset() <= replica.log().end().offset()
                                 && !diverges(replica.tier().epochs())));
     }
 
