@@ -7,12 +7,16 @@ import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets an acquisition begin at a record. A compacted batch's header still spans all its offsets, and a member would otherwise acquire and
  * acknowledge the empty ones, a few in each request. Pure.
  */
 final class BatchHoles {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchHoles.class);
+
     /** It runs under the queue's lock, and on network threads. Little is left of the batches that matter here. */
     private static final int MAX_BYTES = 256 << 10;
 
@@ -39,6 +43,8 @@ final class BatchHoles {
                 }
             }
         } catch (InvalidBatchException e) {
+            // Also a sound batch that decompresses to more than the limit. The member reports a damaged one.
+            LOG.debug("the batch at {} is acquired with its empty offsets: {}", batch.baseOffset(), e.getMessage());
             return headers;
         }
         long last = batch.lastOffset();

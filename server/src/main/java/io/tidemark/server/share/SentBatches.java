@@ -12,12 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the bytes of a read that a response carries. If few of their records are acquired, the others are left out as compaction would:
  * otherwise a batch of 1,000 records would be sent 1,000 times to members that take one a poll. Pure.
  */
 final class SentBatches {
+    private static final Logger LOG = LoggerFactory.getLogger(SentBatches.class);
+
     /** Sending less than this costs no more than rebuilding it. */
     private static final int MIN_BYTES = 8 << 10;
     /** Batches are rebuilt if at most this part of their records is acquired. */
@@ -63,6 +67,8 @@ final class SentBatches {
             // Compaction may have removed them all, and franz-go fails on an empty batch.
             return kept.isEmpty() ? batch.bytes() : BatchCompactor.retain(batch, kept, batch.deleteHorizonMs());
         } catch (InvalidBatchException e) {
+            // Not a warning: it would repeat for each fetch, and the member reports the batch.
+            LOG.debug("the batch at {} is sent whole: {}", batch.baseOffset(), e.getMessage());
             return batch.bytes();
         }
     }
