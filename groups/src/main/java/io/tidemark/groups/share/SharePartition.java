@@ -354,8 +354,13 @@ public final class SharePartition {
         }
     }
 
-    /** Finishes what can no longer be read. Held records can still be acknowledged, and dead ones keep their copy due. */
-    public void onLogStart(long offset) {
+    /**
+     * Finishes what can no longer be read. Held records can still be acknowledged, and dead ones keep their copy due.
+     *
+     * @param epoch of a committed record next to the offset, or -1. By it a later leader, whose log may start lower, tells whether it has
+     *     the removed records or others in their place
+     */
+    public void onLogStart(long offset, int epoch) {
         if (offset <= logStart) {
             return;
         }
@@ -368,8 +373,7 @@ public final class SharePartition {
         logStart = offset;
         if (offset > next) {
             removed += offset - next;
-            next = offset;
-            version++;
+            moveNext(offset, epoch);
         }
     }
 

@@ -100,7 +100,7 @@ final class RandomSharePartitionTest {
 
         private void claim() {
             partition = new SharePartition(partition.state(nowMs), settings, target, rules, nowMs);
-            partition.onLogStart(logStart);
+            partition.onLogStart(logStart, -1);
             model.claim(nowMs);
             unsent.clear();
         }
@@ -116,7 +116,7 @@ final class RandomSharePartitionTest {
                 }
                 case 11 -> {
                     logStart += random.nextInt(8);
-                    partition.onLogStart(logStart);
+                    partition.onLogStart(logStart, -1);
                     model.onLogStart(logStart);
                 }
                 case 12 -> {

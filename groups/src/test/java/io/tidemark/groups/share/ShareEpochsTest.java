@@ -38,6 +38,18 @@ final class ShareEpochsTest {
                 .isEqualTo(afterReading(read.substring(0, (int) common)).epochs());
     }
 
+    /** The old leader had "aabbbb", and removed its first five records. The new one has removed none. */
+    @ParameterizedTest
+    @CsvSource({"aa, aabbbbc, 5", "aa, aabcccc, 3", "aa, aaccccc, 2", "'', aabbbbc, 5", "'', aabcccc, 3"})
+    void shouldGoBackOverRemovedRecordsOnlyIfOthersHaveReplacedThem(String read, String log, long next) {
+        SharePartition partition =
+                new SharePartition(afterReading(read), ShareSettings.DEFAULTS, null, SafetyRules.ALL, 0);
+
+        partition.onLogStart(5, 'b');
+
+        assertThat(reconcile(partition.state(0), log, SafetyRules.ALL).next()).isEqualTo(next);
+    }
+
     @Test
     void shouldOnlyClampAPositionWithoutAnEpoch() {
         assertThat(reconcile(ShareState.startingAt(2), "abc", SafetyRules.ALL).next())

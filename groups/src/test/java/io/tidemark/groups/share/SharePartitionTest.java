@@ -81,7 +81,7 @@ final class SharePartitionTest {
         fetch(A, 10);
         fetch(B, 10);
 
-        partition.onLogStart(5);
+        partition.onLogStart(5, -1);
 
         assertThat(acknowledge(A, 0, 9, ACCEPT)).isEqualTo(Verdict.APPLIED);
         partition.releaseAll("b", 0);

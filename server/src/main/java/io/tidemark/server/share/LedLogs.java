@@ -29,6 +29,9 @@ interface LedLogs {
         /** Retention or a deletion has removed all records below it. */
         long startOffset();
 
+        /** The epoch of the committed record at the offset, or of the last one if the log ends there; otherwise -1. */
+        int committedEpochAt(long offset);
+
         /** The first offset that may not be read. */
         long endOffset(boolean readsCommitted);
 

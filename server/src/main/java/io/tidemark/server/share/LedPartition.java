@@ -214,7 +214,7 @@ final class LedPartition implements QueueLock.Settling {
         SharePartition records = edit();
         if (records != null) {
             // Reads report it too, but none is made while delayed records fill the limit.
-            records.onLogStart(log.startOffset());
+            progress.onLogStart(log.startOffset());
         }
         boolean dropsEarly =
                 records == null || queue.host().limits().stateBytes().isFull();

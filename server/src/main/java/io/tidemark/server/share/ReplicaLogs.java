@@ -1,6 +1,7 @@
 package io.tidemark.server.share;
 
 import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.core.log.LogEnd;
 import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.share.ShareEpochs;
 import io.tidemark.groups.share.SharePolicy;
@@ -106,6 +107,16 @@ final class ReplicaLogs implements LedLogs {
         @Override
         public long startOffset() {
             return replica.tier().logStartOffset();
+        }
+
+        @Override
+        public int committedEpochAt(long offset) {
+            long highWatermark = replica.view().highWatermark();
+            if (offset < highWatermark) {
+                return replica.tier().epochs().epochAt(offset);
+            }
+            LogEnd end = replica.log().end();
+            return offset == highWatermark && offset == end.offset() ? end.lastEpoch() : -1;
         }
 
         @Override

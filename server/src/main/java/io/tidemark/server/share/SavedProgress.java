@@ -234,6 +234,15 @@ final class SavedProgress {
         dueMs = QueueLock.NEVER;
         records =
                 new SharePartition(state, settings(), deadLetters, queue.host().rules(), queue.nowMs());
+        // A truncation can take the state back below the log start.
+        onLogStart(log.startOffset());
+    }
+
+    /** Finishes the records below the offset, which the log has removed. */
+    void onLogStart(long offset) {
+        if (records != null) {
+            records.onLogStart(offset, offset > records.next() ? log.committedEpochAt(offset) : -1);
+        }
     }
 
     /** This broker may lack the group's settings, or have a change before the coordinator. */

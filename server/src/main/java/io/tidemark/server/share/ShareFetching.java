@@ -154,7 +154,7 @@ final class ShareFetching implements QueueLock.Settling {
         SharePartition state = partition.verifyLive() ? partition.edit() : null;
         boolean isKept = false;
         if (state != null && !isDone) {
-            state.onLogStart(read.logStart());
+            partition.progress().onLogStart(read.logStart());
             isKept = !read.batches().isEmpty() && acquire(partition, state, offset, read);
             if (error != null) {
                 floors.put(partition.id(), Long.MAX_VALUE);

@@ -252,6 +252,11 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         }
 
         @Override
+        public int committedEpochAt(long offset) {
+            return -1;
+        }
+
+        @Override
         public long endOffset(boolean readsCommitted) {
             return byLastOffset.isEmpty() ? 0 : byLastOffset.lastKey() + 1;
         }
