@@ -66,13 +66,30 @@ final class RangeAssignorTest {
             group.members.forEach((id, member) -> {
                 String newId = member.instanceId() == null ? id : "m" + random.nextLong();
                 newIds.put(id, newId);
-                restarted.members.put(newId, new Member(member.instanceId(), member.topics(), new TreeMap<>()));
+                Member fresh = new Member(member.instanceId(), member.topics(), new TreeMap<>());
+                restarted.members.put(newId, member.instanceId() == null ? member : fresh);
             });
 
             var result = restarted.assign(assignor);
 
             newIds.forEach((id, newId) ->
                     assertThat(result.get(newId)).isEqualTo(group.member(id).previous()));
+        }
+    }
+
+    @Test
+    void shouldGiveAReplacementTheRangesOfTheMemberThatLeft() {
+        group.withTopics(5, 14, 14);
+        IntStream.range(0, 6).forEach(i -> group.join("m" + i, null, IntStream.range(0, 3)));
+        for (int round = 0; round < ROUNDS; round++) {
+            var expected = new TreeMap<>(group.assign(assignor));
+            String old = List.copyOf(expected.keySet()).get(random.nextInt(expected.size()));
+            String replacement = "m" + random.nextLong();
+            group.members.remove(old);
+            group.join(replacement, null, IntStream.range(0, 3));
+            expected.put(replacement, expected.remove(old));
+
+            assertThat(group.assign(assignor)).isEqualTo(expected);
         }
     }
 
