@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * {@link Departures}.
  */
 final class ClassicGroup extends Group implements ClassicHost {
-    /** Far longer than a broker takes to hear of a new partition. */
-    static final int UNKNOWN_PARTITION_MS = 10_000;
-
     private static final class Member {
         String id;
         ClassicMember value;
@@ -60,6 +57,8 @@ final class ClassicGroup extends Group implements ClassicHost {
         }
     }
 
+    final ConversionWait conversionWait = new ConversionWait();
+
     private final SortedMap<String, Member> members = new TreeMap<>();
     private final PendingIds pending = new PendingIds(this);
 
@@ -71,9 +70,6 @@ final class ClassicGroup extends Group implements ClassicHost {
 
     /** When the first rebalance of an empty group began, while it waits for more members. */
     private @Nullable Long initialDelayStartMs;
-
-    /** Since when a conversion waits for a partition of this generation. */
-    private @Nullable Long unknownSinceMs;
 
     ClassicGroup(StoredGroup stored, ShardContext shard) {
         super(stored, shard);
@@ -101,15 +97,6 @@ final class ClassicGroup extends Group implements ClassicHost {
     void takeOver() {
         resume();
         prepareRebalance();
-    }
-
-    /** A partition that stays unknown was deleted, and not every leader assigns again by itself then. */
-    void onUnknownPartition() {
-        if (unknownSinceMs == null) {
-            unknownSinceMs = shard.now.monotonicMs();
-        } else if (shard.now.monotonicMs() - unknownSinceMs >= UNKNOWN_PARTITION_MS) {
-            prepareRebalance();
-        }
     }
 
     @Override
@@ -262,7 +249,7 @@ final class ClassicGroup extends Group implements ClassicHost {
         member.unstoredBytes = bytes;
     }
 
-    private void prepareRebalance() {
+    void prepareRebalance() {
         if (state != GroupState.PREPARING_REBALANCE) {
             members.values().forEach(member -> respond(member, REJOIN));
             state = GroupState.PREPARING_REBALANCE;
@@ -413,7 +400,6 @@ final class ClassicGroup extends Group implements ClassicHost {
         }
         deleteUnusedLists();
         shard.rebalances++;
-        unknownSinceMs = null;
         state = GroupState.STABLE;
     }
 

@@ -66,7 +66,10 @@ final class Conversion {
         SortedSet<PartitionId> partitions = assignment.resolve(group.shard.topics);
         // The leader may have heard of a partition before this broker, which would then give it a second owner.
         if (!assignment.allExist(group.shard.topics)) {
-            group.onUnknownPartition();
+            // A partition that stays unknown was deleted, and not every leader assigns again by itself then.
+            if (group.conversionWait.isOverdue(head.epoch(), group.shard.now.monotonicMs())) {
+                group.prepareRebalance();
+            }
             throw new Refusal(
                     NOT_YET, "the group changes its protocol once all partitions of its classic members exist");
         }

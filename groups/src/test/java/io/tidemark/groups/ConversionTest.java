@@ -441,13 +441,17 @@ final class ConversionTest {
         old.join();
         old.sync(Map.of(old.id, assignment(1, "deleted", 0)));
 
-        for (int ms = 0; ms <= ClassicGroup.UNKNOWN_PARTITION_MS; ms += 1_000) {
+        for (int ms = 0; ms <= ConversionWait.LIMIT_MS; ms += 1_000) {
             assertThat(old.heartbeat()).isEqualTo(NONE);
             assertThat(error(join(id("z")))).isEqualTo(COORDINATOR_LOAD_IN_PROGRESS);
             shard.advance(1_000);
         }
 
         assertThat(old.heartbeat()).isEqualTo(REBALANCE_IN_PROGRESS);
+        old.join();
+        old.sync(Map.of(old.id, assignment(1, "deleted", 0)));
+        assertThat(error(join(id("z")))).isEqualTo(COORDINATOR_LOAD_IN_PROGRESS);
+        assertThat(old.heartbeat()).as("each generation has its own wait").isEqualTo(NONE);
         old.join();
         old.sync(Map.of(old.id, assignment(0)));
         assertThat(error(join(id("z")))).isEqualTo(NONE);
