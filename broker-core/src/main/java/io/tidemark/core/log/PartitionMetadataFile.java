@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,13 +40,11 @@ public final class PartitionMetadataFile {
     private static final String VERSION_LINE = "version: 0";
     private static final String TOPIC_ID_KEY = "topic_id: ";
     private static final String ID_CHECKSUM_KEY = "topic_id_crc: ";
-    private static final Pattern DENSE_FROM = Pattern.compile("dense_from: (\\d{1,18}) .*");
+    private static final String DENSE_KEY = "dense_from: ";
     private static final String FORGOTTEN_KEY = "forgotten_below: ";
-    private static final Pattern FORGOTTEN_BELOW = Pattern.compile(FORGOTTEN_KEY + "(\\d{1,18}) .*");
     private static final String DELETED_KEY = "deleted_below: ";
-    private static final Pattern DELETED_BELOW = Pattern.compile(DELETED_KEY + "(\\d{1,18}) (\\d{1,10}) .*");
     private static final String RESTARTED_KEY = "restarted_at: ";
-    private static final Pattern RESTARTED_AT = Pattern.compile(RESTARTED_KEY + "(\\d{1,18}) (\\d{1,10}) .*");
+    private static final Pattern NUMBERS_LINE = Pattern.compile("\\w+: (\\d{1,18}(?: \\d{1,10})?) \\w+");
     private static final Pattern OTHER_LINE =
             Pattern.compile("(?!(version|topic_id|topic_id_crc|dense_from):)\\w+: .*");
 
@@ -70,20 +69,20 @@ public final class PartitionMetadataFile {
     }
 
     void write(TopicId topicId, long denseFrom, long forgottenBelow) throws IOException {
-        write(topicId, denseFrom, otherLinesWith(FORGOTTEN_KEY, forgottenLineOf(forgottenBelow)));
+        write(topicId, denseFrom, otherLinesWith(FORGOTTEN_KEY, forgottenBelow));
     }
 
     void write(TopicId topicId, long denseFrom, DeletedBound deleted) throws IOException {
-        write(topicId, denseFrom, otherLinesWith(DELETED_KEY, deletedLineOf(deleted)));
+        write(topicId, denseFrom, otherLinesWith(DELETED_KEY, deleted.offset(), deleted.generation()));
     }
 
     void write(TopicId topicId, long denseFrom, LogRestart restart) throws IOException {
-        write(topicId, denseFrom, otherLinesWith(RESTARTED_KEY, restartLineOf(restart)));
+        write(topicId, denseFrom, otherLinesWith(RESTARTED_KEY, restart.offset(), restart.leaderEpoch()));
     }
 
     private void write(TopicId topicId, long denseFrom, String otherLines) throws IOException {
         String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n" + checksumLineOf(topicId) + "\n" + otherLines
-                + lineOf(denseFrom) + "\n";
+                + lineOf(DENSE_KEY, denseFrom) + "\n";
         file.replace(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -105,52 +104,26 @@ public final class PartitionMetadataFile {
                 .map(line -> line + "\n");
     }
 
-    private String otherLinesWith(String key, String replacement) {
-        return otherLines().filter(line -> !line.startsWith(key)).collect(Collectors.joining()) + replacement + "\n";
+    private String otherLinesWith(String key, long... numbers) {
+        return otherLines().filter(line -> !line.startsWith(key)).collect(Collectors.joining())
+                + lineOf(key, numbers) + "\n";
     }
 
-    private static String deletedLineOf(DeletedBound deleted) {
-        String numbers = deleted.offset() + " " + deleted.generation();
-        return DELETED_KEY + numbers + " " + TextChecksum.of(numbers);
+    private static String lineOf(String key, long... numbers) {
+        String text = LongStream.of(numbers).mapToObj(Long::toString).collect(Collectors.joining(" "));
+        return key + text + " " + TextChecksum.of(text);
     }
 
-    private static DeletedBound deletedIn(List<String> lines) {
+    /** The numbers of each undamaged line that has this key and so many of them. */
+    private static Stream<long[]> numbersIn(List<String> lines, String key, int count) {
         return lines.stream()
-                .map(DELETED_BELOW::matcher)
+                .filter(line -> line.startsWith(key))
+                .map(NUMBERS_LINE::matcher)
                 .filter(Matcher::matches)
-                .map(found -> new DeletedBound((int) Long.parseLong(found.group(2)), Long.parseLong(found.group(1))))
-                .filter(deleted -> lines.contains(deletedLineOf(deleted)))
-                .findFirst()
-                .orElse(DeletedBound.UNKNOWN);
-    }
-
-    private static String restartLineOf(LogRestart restart) {
-        String numbers = restart.offset() + " " + restart.leaderEpoch();
-        return RESTARTED_KEY + numbers + " " + TextChecksum.of(numbers);
-    }
-
-    private static LogRestart restartIn(List<String> lines) {
-        return lines.stream()
-                .map(RESTARTED_AT::matcher)
-                .filter(Matcher::matches)
-                .map(found -> new LogRestart((int) Long.parseLong(found.group(2)), Long.parseLong(found.group(1))))
-                .filter(restart -> lines.contains(restartLineOf(restart)))
-                .findFirst()
-                .orElse(LogRestart.NONE);
-    }
-
-    private static String forgottenLineOf(long offset) {
-        return FORGOTTEN_KEY + offset + " " + TextChecksum.of(Long.toString(offset));
-    }
-
-    private static long forgottenBelowIn(String line) {
-        Matcher matcher = FORGOTTEN_BELOW.matcher(line);
-        long offset = matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
-        return line.equals(forgottenLineOf(offset)) ? offset : 0;
-    }
-
-    private static String lineOf(long denseFrom) {
-        return "dense_from: " + denseFrom + " " + TextChecksum.of(Long.toString(denseFrom));
+                .map(found -> Stream.of(found.group(1).split(" ", -1))
+                        .mapToLong(Long::parseLong)
+                        .toArray())
+                .filter(numbers -> numbers.length == count && lines.contains(lineOf(key, numbers)));
     }
 
     private static String checksumLineOf(TopicId topicId) {
@@ -162,10 +135,19 @@ public final class PartitionMetadataFile {
         return line.startsWith(ID_CHECKSUM_KEY) && !checksumLineOf(topicId).startsWith(line);
     }
 
-    private static long denseFromIn(String line) {
-        Matcher matcher = DENSE_FROM.matcher(line);
-        long offset = matcher.matches() ? Long.parseLong(matcher.group(1)) : GapBound.UNKNOWN;
-        return line.equals(lineOf(offset)) ? offset : GapBound.UNKNOWN;
+    private static Content contentOf(TopicId topicId, List<String> lines) {
+        return new Content(
+                topicId,
+                numbersIn(lines, DENSE_KEY, 1).mapToLong(numbers -> numbers[0]).min().orElse(GapBound.UNKNOWN),
+                numbersIn(lines, FORGOTTEN_KEY, 1).mapToLong(numbers -> numbers[0]).max().orElse(0),
+                numbersIn(lines, DELETED_KEY, 2)
+                        .map(numbers -> new DeletedBound((int) numbers[1], numbers[0]))
+                        .findFirst()
+                        .orElse(DeletedBound.UNKNOWN),
+                numbersIn(lines, RESTARTED_KEY, 2)
+                        .map(numbers -> new LogRestart((int) numbers[1], numbers[0]))
+                        .findFirst()
+                        .orElse(LogRestart.NONE));
     }
 
     private Optional<Content> parse(byte[] content) {
@@ -176,16 +158,7 @@ public final class PartitionMetadataFile {
                     && lines.get(1).startsWith(TOPIC_ID_KEY)) {
                 TopicId topicId = TopicId.parse(lines.get(1).substring(TOPIC_ID_KEY.length()));
                 if (lines.stream().noneMatch(line -> contradicts(line, topicId))) {
-                    long denseFrom = lines.stream()
-                            .mapToLong(PartitionMetadataFile::denseFromIn)
-                            .min()
-                            .orElseThrow();
-                    long forgottenBelow = lines.stream()
-                            .mapToLong(PartitionMetadataFile::forgottenBelowIn)
-                            .max()
-                            .orElseThrow();
-                    return Optional.of(
-                            new Content(topicId, denseFrom, forgottenBelow, deletedIn(lines), restartIn(lines)));
+                    return Optional.of(contentOf(topicId, lines));
                 }
             }
         } catch (IllegalArgumentException e) {
