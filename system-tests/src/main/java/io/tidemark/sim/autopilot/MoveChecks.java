@@ -136,13 +136,13 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
             }
             moves.stream().filter(move -> move.isDone() && !old.contains(move)).forEach(this::onDone);
         });
-        stored.states().forEach((partition, state) -> {
-            PartitionState old = before.states().get(partition);
-            if (old != null
-                    && !old.replicas().equals(state.replicas())
+        // One event can have several writes of a partition, as when the controller reaches ZooKeeper again.
+        SortedSet<TopicPartition> ended = new TreeSet<>();
+        cluster.checks().forEachWrite((old, state) -> {
+            if (!old.replicas().equals(state.replicas())
                     && !RestoreFence.isFenced(old)
                     && !RestoreFence.isFenced(state)) {
-                onStep(old, state, before);
+                onStep(old, state, before, ended);
             }
         });
     }
@@ -192,14 +192,18 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         return brokers.map(racks::of).distinct().count();
     }
 
-    /** The partition has another list of replicas. */
-    private void onStep(PartitionState old, PartitionState state, Stored before) {
+    /**
+     * The partition has another list of replicas.
+     *
+     * @param ended the partitions whose move in {@code before} an earlier write has ended
+     */
+    private void onStep(PartitionState old, PartitionState state, Stored before, Set<TopicPartition> ended) {
         cluster.world().note(() -> state.partition() + " is on " + state.replicas() + ", in sync " + state.isrIds());
-        if (old.movement().isUnderWay()) {
-            before.openMove(state.partition()).ifPresent(move -> onEnd(move, old, state));
-        } else {
+        if (!old.movement().isUnderWay()) {
             stored.openMove(state.partition())
                     .ifPresent(move -> move.duty().ifPresent(duty -> holds.onBeginning(move, duty, before, stored)));
+        } else if (ended.add(state.partition())) {
+            before.openMove(state.partition()).ifPresent(move -> onEnd(move, old, state));
         }
     }
 

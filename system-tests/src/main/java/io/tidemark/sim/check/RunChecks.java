@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,6 +55,7 @@ public final class RunChecks {
 
     private final PowerLosses powerLosses = new PowerLosses();
     private List<Acknowledged> acknowledged = new ArrayList<>();
+    private List<StateStep> steps = List.of();
     private boolean wasRestored;
 
     /** From a restore that the operator has not announced until the first election among all brokers. */
@@ -262,7 +264,7 @@ public final class RunChecks {
         // A leader may acknowledge until it learns that its topic is deleted, and its log is no longer looked at then.
         acknowledged.removeIf(answer -> !followed.contains(answer.partition()));
         mirrors.restarted().forEach(this::onStart);
-        List<StateStep> steps = states.takeSteps();
+        steps = states.takeSteps();
         for (StateStep step : steps) {
             onStep(step);
             writeOffDamaged(step.after());
@@ -278,6 +280,16 @@ public final class RunChecks {
         acknowledged = new ArrayList<>();
         for (Invariant invariant : invariants) {
             invariant.afterEvent(look);
+        }
+    }
+
+    /** Gives the old and the new state of each write that has replaced one in the last event, in order. */
+    public void forEachWrite(BiConsumer<PartitionState, PartitionState> action) {
+        for (StateStep step : steps) {
+            PartitionState before = step.before();
+            if (before != null) {
+                action.accept(before, step.after());
+            }
         }
     }
 
