@@ -33,6 +33,11 @@ final class Disasters {
         pending.add(brokerId);
     }
 
+    /** A disaster strikes whose loss is known at once. An earlier one stays pending. */
+    void damaged(int brokerId) {
+        lastByBroker.put(brokerId, tick());
+    }
+
     /** What the last disaster took is known. */
     void settled(int brokerId) {
         pending.remove(brokerId);

@@ -235,9 +235,8 @@ public final class RunChecks {
 
     /** A machine's copy of a partition is bad from that offset on, and will be cut there. */
     public void damaged(int brokerId, TopicPartition partition, long fromOffset) {
-        disasters.struck(brokerId);
+        disasters.damaged(brokerId);
         powerLosses.diskLost(brokerId, disasters.tick());
-        disasters.settled(brokerId);
         ReplicaMirror mirror = mirrors.of(partition, brokerId);
         if (mirror != null) {
             mirror.damaged(fromOffset);
