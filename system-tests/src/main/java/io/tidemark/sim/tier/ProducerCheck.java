@@ -29,12 +29,25 @@ final class ProducerCheck {
     ProducerCheck(TieredLog log, ReplicaMirror replica) {
         this.log = log;
         this.replica = replica;
-        this.history = new ArrayDeque<>(replica.batches());
+        this.history = seenWithoutGap(replica);
         for (Optional<BatchMark> earlier = before(history.getFirst());
                 earlier.isPresent();
                 earlier = before(history.getFirst())) {
             history.addFirst(earlier.get());
         }
+    }
+
+    /** A follower can append batches and delete them in one event. The checks then never see those in its log. */
+    private static Deque<BatchMark> seenWithoutGap(ReplicaMirror replica) {
+        Deque<BatchMark> seen = new ArrayDeque<>();
+        for (BatchMark batch : replica.batches()) {
+            boolean followsGap = !seen.isEmpty() && seen.getLast().lastOffset() + 1 < batch.baseOffset();
+            if (followsGap && batch.baseOffset() <= replica.startOffset()) {
+                seen.clear();
+            }
+            seen.add(batch);
+        }
+        return seen;
     }
 
     private Optional<BatchMark> before(BatchMark batch) {
