@@ -31,6 +31,9 @@ final class CachedReader implements PartitionReader {
     /** A place that was not asked for during this is dropped, with its queued load. At half of it, its consumers are woken to ask. */
     static final Duration PLACE_LIFETIME = Duration.ofSeconds(10);
 
+    /** A request repeats its search far more often, so one that was not repeated during this has been given up. */
+    static final Duration SEARCH_PIN = Duration.ofSeconds(1);
+
     /** A read that has waited for so many ticks is overdue. */
     static final int OVERDUE_TICKS = 8;
 
@@ -373,7 +376,7 @@ final class CachedReader implements PartitionReader {
     private final class Place implements Load.Waiter {
         private final Question question;
         private final Cursor cursor;
-        private long askedNs;
+        private volatile long askedNs;
         private boolean isWaiting;
         private boolean hasMissed;
         private long missedNs;
@@ -406,6 +409,16 @@ final class CachedReader implements PartitionReader {
             if (windowBytes > 0) {
                 ReadAhead.run(keys, cache, manifest, question.offset(), Math.min(windowBytes, cache.aheadShareBytes()));
             }
+        }
+
+        /** Counts from the last question: otherwise each cacheful of abandoned loads would hold up all readers for another whole pin. */
+        @Override
+        public long pinNs(long nowNs) {
+            long idleNs = nowNs - askedNs;
+            return question.isRead()
+                    // A parked consumer asks again only when it is woken.
+                    ? Math.max(LoadCache.PIN.toNanos() - idleNs, LoadCache.PIN_OF_REST.toNanos())
+                    : SEARCH_PIN.toNanos() - idleNs;
         }
 
         @Override

@@ -35,8 +35,11 @@ final class Load {
     private final AtomicInteger users = new AtomicInteger();
     private final AtomicBoolean isReported = new AtomicBoolean();
 
-    /** Called with no lock held. */
+    /** Told of events with no lock held. */
     interface Waiter {
+        /** How long an item that is loaded now is kept for it; negative if it has probably left. Must take no lock. */
+        long pinNs(long nowNs);
+
         /** The item is loaded, or is missing or damaged. */
         void onLoaded();
 

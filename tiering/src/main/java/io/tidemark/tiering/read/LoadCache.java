@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * caller holds no lock.
  */
 final class LoadCache {
-    /** How long what was loaded waits for its reader. */
+    /** How long what was loaded waits for its reader at most. */
     static final Duration PIN = Duration.ofSeconds(10);
 
     /** How long the rest of a block waits for a reader that has taken a piece of it. */
@@ -232,13 +232,18 @@ final class LoadCache {
                 scheduler.schedule(failed.isAboutTheObject() ? BAD_OBJECT_PAUSE : tick, () -> forget(load));
                 waiters = failed.isAboutTheObject() ? takeWaiters(load) : List.of();
             } else {
-                residents.pin(load, clock.monotonicNs() + PIN.toNanos());
                 waiters = takeWaiters(load);
+                residents.pin(load, pinEndNs(waiters));
             }
             load.result = result;
         }
         startLoads();
         waiters.forEach(Load.Waiter::onLoaded);
+    }
+
+    private long pinEndNs(List<Load.Waiter> waiters) {
+        long nowNs = clock.monotonicNs();
+        return nowNs + waiters.stream().mapToLong(each -> each.pinNs(nowNs)).max().orElse(PIN.toNanos());
     }
 
     private void forget(Load failed) {

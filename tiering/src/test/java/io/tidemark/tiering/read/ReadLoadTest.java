@@ -106,6 +106,22 @@ final class ReadLoadTest {
     }
 
     @Test
+    void shouldNotHoldAReaderUpForSearchesThatWereGivenUp() {
+        ReadRig rig = new ReadRig(SEED, ReadRig.settings(BLOCK, 16 * BLOCK, UNLIMITED));
+        StoredPartition left = full(rig, 1, 40).commit(0);
+        PartitionReader reader = rig.readers.ofLeader(left.keys, left, () -> {});
+        for (int block = 0; block < 40; block++) {
+            assertThat(reader.search(new TimeSearch(0, Long.MAX_VALUE, () -> true), 8L * block))
+                    .isInstanceOf(TimeSearch.GivenUp.class);
+        }
+        rig.scheduler.advance(ReadRig.LATENCY.multipliedBy(3));
+
+        Duration took = rig.runUntil(rig.new Consumer(full(rig, 1, 4).commit(0), BLOCK, PAUSE)::isDone);
+
+        assertThat(took).isLessThan(LoadCache.PIN.dividedBy(2));
+    }
+
+    @Test
     void shouldReadBatchesThatAreLargerThanTheCache() {
         ReadRig rig = new ReadRig(SEED, ReadRig.settings(BLOCK, 8 * BLOCK, UNLIMITED));
         StoredPartition partition = full(rig, 1, 4)
