@@ -7,6 +7,7 @@ import io.tidemark.groups.share.ShareState.Run;
 import io.tidemark.groups.share.ShareState.Status;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.RunChecks;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +41,9 @@ final class ProgressChecks {
 
     private long claim;
 
+    /** Of the leader that saved the stored state, and so has compared it with its log; -1 after a claim, a seek or a loss. */
+    private int savedInEpoch = -1;
+
     /** The highest start that a seek or the policy has chosen. */
     private long owedFrom;
 
@@ -61,6 +65,7 @@ final class ProgressChecks {
     void onLoss(ShareRecords.@Nullable Progress kept) {
         stored = kept == null ? UNSET : stateOf(kept);
         isInDoubt = true;
+        savedInEpoch = -1;
         moved = 0;
         deliveries.restart();
     }
@@ -89,6 +94,7 @@ final class ProgressChecks {
             checkStep(ShareState.startingAt(start), state);
         }
         stored = state;
+        savedInEpoch = progress.fence().sequence() > 0 ? progress.fence().leaderEpoch() : -1;
         isInDoubt &= state.next() < 0;
     }
 
@@ -207,23 +213,33 @@ final class ProgressChecks {
                 && queue.cluster
                         .currentLeader(log.partition)
                         .filter(leader -> leader.log().end().offset() <= stored.next())
-                        .isPresent();
+                        .isPresent()
+                && !awaitsClaim();
+    }
+
+    /** A state from before a truncation can lie beyond the new records, until a member makes their leader claim it. */
+    private boolean awaitsClaim() {
+        return !queue.cluster.checks().isIntact(log.partition)
+                && log.remaining().stream()
+                        .anyMatch(batch -> batch.epoch() > savedInEpoch && firstSkipped(batch).isPresent());
     }
 
     /** For the end of a run. Saves name only offsets, so they do not show a new record that is skipped at the offset of a lost one. */
     void checkAllDelivered() {
         for (BatchMark batch : log.remaining()) {
-            batch.records().stream()
-                    .filter(record -> record.offset() >= owedFrom)
-                    .filter(record -> deliveries.at(record.offset()).deliveries.stream()
-                            .noneMatch(each -> each.record.equals(record)))
-                    .filter(record -> !log.maySkip(batch, record.offset()))
-                    .findFirst()
-                    .ifPresent(record -> {
-                        throw QueueRule.W4.violation(
-                                record.value() + " at " + name(record.offset()) + " was never delivered");
-                    });
+            firstSkipped(batch).ifPresent(record -> {
+                throw QueueRule.W4.violation(record.value() + " at " + name(record.offset()) + " was never delivered");
+            });
         }
+    }
+
+    private Optional<RecordMark> firstSkipped(BatchMark batch) {
+        return batch.records().stream()
+                .filter(record -> record.offset() >= owedFrom)
+                .filter(record -> deliveries.at(record.offset()).deliveries.stream()
+                        .noneMatch(each -> each.record.equals(record)))
+                .filter(record -> !log.maySkip(batch, record.offset()))
+                .findFirst();
     }
 
     private static @Nullable Run runAt(ShareState state, long offset) {
