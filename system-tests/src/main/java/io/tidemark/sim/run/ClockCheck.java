@@ -11,6 +11,9 @@ import io.tidemark.sim.check.Violation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What one wrong clock must not do (I26), judged by the world's clock after each event. The topic keeps its records for days, so no
@@ -22,10 +25,14 @@ final class ClockCheck {
 
     private final SimCluster cluster;
     private final Topics topics;
+    private final SortedMap<Integer, Life> lives = new TreeMap<>();
     private List<TopicPartition> known = List.of();
 
     /** The highest epoch that a partition began with. An adoption leaves a gap, and a later restore raises all partitions above it. */
     private int highestFirstEpoch;
+
+    /** @param originMs the world's wall time less its monotonic time, when the process was first seen */
+    private record Life(SimProcess process, long originMs) {}
 
     ClockCheck(SimCluster cluster, Topics topics) {
         this.topics = topics;
@@ -74,10 +81,20 @@ final class ClockCheck {
     }
 
     /** A time that is too early makes records and offsets look old to the next leader, and refuses producers. */
-    private static void checkStoredTime(SimHost host, long nowMs) {
+    private void checkStoredTime(SimHost host, long nowMs) {
         SimProcess process = host.process();
-        if (process != null && process.metadata().view().controllerId() >= 0) {
-            long behindMs = nowMs - process.brokerClock().wallMs();
+        if (process == null) {
+            return;
+        }
+        // Each restore steps all clocks. A running broker rightly distrusts a step until it has asked the others.
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(cluster.world().clock().monotonicNs());
+        Life life = lives.get(host.id());
+        if (life == null || !life.process().equals(process)) {
+            life = new Life(process, nowMs - elapsedMs);
+            lives.put(host.id(), life);
+        }
+        if (process.metadata().view().controllerId() >= 0) {
+            long behindMs = life.originMs() + elapsedMs - process.brokerClock().wallMs();
             if (behindMs > MARGIN_MS) {
                 throw new Violation(
                         "StoresNoPast", "I26: broker " + host.id() + " serves with a time " + behindMs + " ms ago");
