@@ -172,6 +172,8 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
                 MoveRule.A5.require(!isPinned, () -> move + " is of a pinned topic");
             }
         }
+        // The plan may rest on room that was freed since the last sample.
+        disks.sample(stored);
         disks.onStored(moves, duty);
         if (!duty.isRepair()) {
             tuning.onStored(moves, duty, before);
