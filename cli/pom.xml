@@ -80,6 +80,10 @@
     </dependency>
     <dependency>
       <groupId>com.squareup.wire</groupId>
+      <artifactId>wire-runtime-jvm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.wire</groupId>
       <artifactId>wire-schema-jvm</artifactId>
     </dependency>
     <dependency>
