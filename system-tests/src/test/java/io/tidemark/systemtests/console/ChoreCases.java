@@ -18,33 +18,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes to topics and groups, and every page with long names, on the cluster and in the browser of {@link ConsoleIT}. */
-abstract class ChoreCases {
+abstract class ChoreCases extends ConsoleCases {
     private static final String TOPIC = "production.payments.settlement_instructions.reconciliation.deadletter.v2";
     private static final String GROUP = "com.example.payments.SettlementReconciliationStreamsApplication";
     private static final String CLIENT = "settlement-reconciliation-3f2b8c1e-7d4a-4b9e-a1c5-9e8d7f6a5b4c-StreamThread-12";
     private static final String PRINCIPAL = "CN=settlement.payments.production.example.com,OU=Infrastructure,O=Example";
     private static final String TIERED = " -c remote.storage.enable=true";
 
-    private final PageRules rules;
-    private final Browser browser;
-    private final ConsoleProcess console;
-    private final Applications applications;
-    private final Function<String[], String> commands;
-    private final Consumer<Runnable> eventually;
 
-    /** @param eventually repeats an assertion until it holds */
     ChoreCases(
             PageRules rules,
             ConsoleProcess console,
             Applications applications,
             Function<String[], String> commands,
             Consumer<Runnable> eventually) {
-        this.rules = rules;
-        this.browser = rules.browser();
-        this.console = console;
-        this.applications = applications;
-        this.commands = commands;
-        this.eventually = eventually;
+        super(rules, console, applications, commands, eventually);
     }
 
     // Fails if: SettingsForm sends a field that was not edited; topic alter warns only outside a dry run
@@ -200,26 +188,5 @@ abstract class ChoreCases {
         awaitText("#page", texts);
         browser.run("document.querySelectorAll('details').forEach(each => each.open = true)");
         rules.check();
-    }
-
-    private void apply() {
-        awaitText("#change-status", "Nothing is changed yet");
-        browser.follow("Apply");
-        awaitText("#change-status", "Done");
-        browser.follow("Continue");
-    }
-
-    private void open(String page) {
-        browser.open(console.url(page));
-    }
-
-    private void awaitText(String selector, String... parts) {
-        eventually.accept(() -> assertThat(browser.text(selector))
-                .as(() -> selector + " in: " + browser.text("main"))
-                .contains(parts));
-    }
-
-    private String tidemark(String command) {
-        return commands.apply(command.split(" ", -1));
     }
 }
