@@ -80,7 +80,11 @@ public final class TestRegistry implements AutoCloseable {
 
     /** A Protobuf payload must begin with its message indexes. */
     public static byte[] prefixed(int id, byte... payload) {
-        return ByteBuffer.allocate(5 + payload.length).put((byte) 0).putInt(id).put(payload).array();
+        return ByteBuffer.allocate(5 + payload.length)
+                .put((byte) 0)
+                .putInt(id)
+                .put(payload)
+                .array();
     }
 
     /** Such as {@code GET /schemas/ids/1}, in the order of arrival. */
@@ -118,7 +122,8 @@ public final class TestRegistry implements AutoCloseable {
         try (exchange) {
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
             resumed.join();
-            Response response = respond(exchange, new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            Response response =
+                    respond(exchange, new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             byte[] body = response.body().getBytes(UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "application/vnd.schemaregistry.v1+json");
             exchange.sendResponseHeaders(response.status(), body.length);
@@ -143,7 +148,13 @@ public final class TestRegistry implements AutoCloseable {
         return switch (exchange.getRequestMethod() + " " + route) {
             case "GET /schemas/ids/*" -> find(id -> words.get(3).equals(Integer.toString(id)));
             case "GET /schemas/guids/*" -> find(id -> words.get(3).equals(guid(id).toString()));
-            case "GET /subjects" -> new Response(200, subjects.keySet().stream().map(JsonText::quoted).toList().toString());
+            case "GET /subjects" ->
+                new Response(
+                        200,
+                        subjects.keySet().stream()
+                                .map(JsonText::quoted)
+                                .toList()
+                                .toString());
             case "GET /subjects/*/versions/*" -> version(words.get(2), words.get(4));
             case "POST /subjects/*" -> lookUp(words.get(2), schemas.indexOf(schema(JsonText.members(body))) + 1);
             case "POST /subjects/*/versions" -> lookUp(words.get(2), add(words.get(2), schema(JsonText.members(body))));

@@ -105,8 +105,8 @@ public final class PartitionMetadataFile {
     }
 
     private String otherLinesWith(String key, long... numbers) {
-        return otherLines().filter(line -> !line.startsWith(key)).collect(Collectors.joining())
-                + lineOf(key, numbers) + "\n";
+        return otherLines().filter(line -> !line.startsWith(key)).collect(Collectors.joining()) + lineOf(key, numbers)
+                + "\n";
     }
 
     private static String lineOf(String key, long... numbers) {
@@ -138,8 +138,14 @@ public final class PartitionMetadataFile {
     private static Content contentOf(TopicId topicId, List<String> lines) {
         return new Content(
                 topicId,
-                numbersIn(lines, DENSE_KEY, 1).mapToLong(numbers -> numbers[0]).min().orElse(GapBound.UNKNOWN),
-                numbersIn(lines, FORGOTTEN_KEY, 1).mapToLong(numbers -> numbers[0]).max().orElse(0),
+                numbersIn(lines, DENSE_KEY, 1)
+                        .mapToLong(numbers -> numbers[0])
+                        .min()
+                        .orElse(GapBound.UNKNOWN),
+                numbersIn(lines, FORGOTTEN_KEY, 1)
+                        .mapToLong(numbers -> numbers[0])
+                        .max()
+                        .orElse(0),
                 numbersIn(lines, DELETED_KEY, 2)
                         .map(numbers -> new DeletedBound((int) numbers[1], numbers[0]))
                         .findFirst()

@@ -66,8 +66,7 @@ final class GroupDelete extends GroupSubcommand {
                     ExitCode.FAILED, what + ": it has none", "tidemark group describe lists the group's offsets");
         }
         warnOfDeadLetters(progress(admin, what, found));
-        String loss =
-                offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
+        String loss = offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
         confirmation.require(group, "This deletes " + subject + "." + loss, "nothing was deleted");
         if (found.isQueue() && topic != null) {
             unlessActive(what, admin.groups().deleteQueueProgress(group, topic, dryRun.effect()));

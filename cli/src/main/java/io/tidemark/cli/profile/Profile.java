@@ -105,13 +105,17 @@ record Profile(String name, Path file, Map<Setting, String> settings, Optional<S
 
     private static void checkRegistry(Document.Node node, Map<Setting, String> settings) {
         node.require(
-                settings.containsKey(Setting.registry) || settings.keySet().stream().noneMatch(Setting::isForRegistry),
+                settings.containsKey(Setting.registry)
+                        || settings.keySet().stream().noneMatch(Setting::isForRegistry),
                 " needs registry for the registry's files");
         String basic = settings.get(Setting.registryBasicFile);
         if (basic != null) {
-            node.require(!settings.containsKey(Setting.registryTokenFile), " has both registryBasicFile and registryTokenFile");
+            node.require(
+                    !settings.containsKey(Setting.registryTokenFile),
+                    " has both registryBasicFile and registryTokenFile");
             // A pasted user:password would appear in profile show.
-            node.field(Setting.registryBasicFile.name()).require(!basic.contains(":"), " must be the path of a file, without a colon");
+            node.field(Setting.registryBasicFile.name())
+                    .require(!basic.contains(":"), " must be the path of a file, without a colon");
         }
     }
 

@@ -152,18 +152,22 @@ public final class ProfileOptions {
     private static void fillRegistry(ParseResult parsed, Profile profile, ProfileStore store) {
         OptionSpec address = parsed.commandSpec().findOption(Profile.Setting.registry.option);
         String own = profile.settings().get(Profile.Setting.registry);
-        if (address == null || own == null
+        if (address == null
+                || own == null
                 || (parsed.hasMatchedOption(address) && !RegistryAddress.isSame(own, address.getValue()))) {
             return;
         }
         address.setValue(own);
-        List<Profile.Setting> credentials = List.of(Profile.Setting.registryBasicFile, Profile.Setting.registryTokenFile);
+        List<Profile.Setting> credentials =
+                List.of(Profile.Setting.registryBasicFile, Profile.Setting.registryTokenFile);
         for (List<Profile.Setting> alternatives : List.of(List.of(Profile.Setting.registryCa), credentials)) {
             boolean isGiven = alternatives.stream().anyMatch(setting -> parsed.hasMatchedOption(setting.option));
             for (Profile.Setting setting : alternatives) {
                 String path = profile.settings().get(setting);
                 if (path != null && !isGiven) {
-                    parsed.commandSpec().findOption(setting.option).setValue(store.resolve(profile, path).toString());
+                    parsed.commandSpec()
+                            .findOption(setting.option)
+                            .setValue(store.resolve(profile, path).toString());
                 }
             }
         }

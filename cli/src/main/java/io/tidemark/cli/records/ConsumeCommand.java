@@ -279,7 +279,8 @@ public final class ConsumeCommand implements Callable<Integer> {
         return new GroupRun.Ends(ends, found.topicId(), () -> findTopic().topicId());
     }
 
-    private void consumeInGroup(Consumer consumer, GroupRun run, RecordPrinter line, OutputStream out) throws IOException {
+    private void consumeInGroup(Consumer consumer, GroupRun run, RecordPrinter line, OutputStream out)
+            throws IOException {
         try {
             consumeAsMember(consumer::close, run, line, out);
         } catch (OffsetOutOfRangeException e) {
@@ -303,13 +304,15 @@ public final class ConsumeCommand implements Callable<Integer> {
                         Tidemark.queue(config, key -> key, value -> value, cluster.tls(), cluster.tokens())) {
             Supplier<List<QueueProgress>> saved =
                     () -> cluster.answer(what, admin.groups().queueProgress(name));
-            consumeAsMember(member::close, new QueueRun(member, new SystemClock(), limit, ends, saved, line), line, out);
+            consumeAsMember(
+                    member::close, new QueueRun(member, new SystemClock(), limit, ends, saved, line), line, out);
         } catch (TidemarkException e) {
             throw cluster.explain(what, e);
         }
     }
 
-    private void consumeAsMember(Closeable consumer, MemberRun run, RecordPrinter line, OutputStream out) throws IOException {
+    private void consumeAsMember(Closeable consumer, MemberRun run, RecordPrinter line, OutputStream out)
+            throws IOException {
         CountDownLatch finished = new CountDownLatch(1);
         // The consumer leaves the group before Ctrl-C may end the process, so that its partitions move at once.
         try (Progress shown = progress.start(mode(), "consumed", run::sample);

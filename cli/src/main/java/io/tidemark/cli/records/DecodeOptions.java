@@ -21,7 +21,9 @@ import picocli.CommandLine.ParseResult;
 
 /** The options of {@code consume} that decode and filter records. */
 final class DecodeOptions {
-    @Option(names = "--decode", description = "print keys and values that name a schema of the registry as JSON; default: off")
+    @Option(
+            names = "--decode",
+            description = "print keys and values that name a schema of the registry as JSON; default: off")
     private boolean decode;
 
     @Option(
@@ -31,19 +33,24 @@ final class DecodeOptions {
                     + "; default: auto with --decode, --registry, --where or --value-schema, else raw")
     private @Nullable String valueFormat;
 
-    @Option(names = "--key-format", paramLabel = "FORMAT", description = "as --value-format, for keys, with the same default")
+    @Option(
+            names = "--key-format",
+            paramLabel = "FORMAT",
+            description = "as --value-format, for keys, with the same default")
     private @Nullable String keyFormat;
 
     @Option(
             names = "--grep",
             paramLabel = "TEXT",
-            description = "print only records that have TEXT in the key, the value or a header, after decoding; default: all")
+            description =
+                    "print only records that have TEXT in the key, the value or a header, after decoding; default: all")
     private @Nullable String text;
 
     @Option(
             names = "--where",
             paramLabel = "FILTER",
-            description = "print only records with such a field, as in customer.id=42 or key.region!=eu; repeatable; default: all")
+            description =
+                    "print only records with such a field, as in customer.id=42 or key.region!=eu; repeatable; default: all")
     private List<String> conditions = new ArrayList<>();
 
     @Mixin
@@ -58,7 +65,9 @@ final class DecodeOptions {
         Serdes serdes = schemas.open();
         if (decode && !serdes.hasRegistry() && Stream.of(Part.values()).noneMatch(serdes::hasFile)) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--decode needs schemas", "give --registry or --value-schema, or add a registry to the profile");
+                    ExitCode.USAGE,
+                    "--decode needs schemas",
+                    "give --registry or --value-schema, or add a registry to the profile");
         }
         Decoder keys = decoderOf(Part.KEY, serdes, both);
         Decoder values = decoderOf(Part.VALUE, serdes, both);
@@ -86,7 +95,8 @@ final class DecodeOptions {
                     "search the topic without --queue, which leaves the queue as it is");
         }
         try {
-            return new RecordFilter(text, conditions.stream().map(FieldFilter::parse).toList());
+            return new RecordFilter(
+                    text, conditions.stream().map(FieldFilter::parse).toList());
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, "--where: " + e.getMessage());
         }

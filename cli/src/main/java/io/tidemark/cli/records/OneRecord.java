@@ -15,7 +15,15 @@ import picocli.CommandLine.ParseResult;
 /** The options of {@code produce} that give one record in place of input lines. */
 final class OneRecord {
     private static final List<String> ONLY_FOR_LINES = List.of(
-            "--from-file", "--input", "--key-delimiter", "--format", "--null", "--ignore", "--skip-blank-lines", "--encoding", "--stream");
+            "--from-file",
+            "--input",
+            "--key-delimiter",
+            "--format",
+            "--null",
+            "--ignore",
+            "--skip-blank-lines",
+            "--encoding",
+            "--stream");
 
     @Option(
             names = "--value",
@@ -30,7 +38,8 @@ final class OneRecord {
     @Option(
             names = "--copy-from",
             paramLabel = "TOPIC/P/OFFSET",
-            description = "send this stored record's key, value and headers again, with a new timestamp; default: read lines")
+            description =
+                    "send this stored record's key, value and headers again, with a new timestamp; default: read lines")
     private @Nullable String source;
 
     boolean isGiven() {
@@ -47,7 +56,8 @@ final class OneRecord {
         for (OptionSpec option : parsed.matchedOptions()) {
             String name = option.longestName();
             if (isGiven() && ONLY_FOR_LINES.contains(name)) {
-                throw new CommandFailure(ExitCode.USAGE, name + " cannot be combined with --value, --tombstone or --copy-from");
+                throw new CommandFailure(
+                        ExitCode.USAGE, name + " cannot be combined with --value, --tombstone or --copy-from");
             } else if (source != null && name.matches("--(key|value)-.*")) {
                 throw new CommandFailure(ExitCode.USAGE, name + " cannot be combined with --copy-from");
             }

@@ -45,7 +45,8 @@ record PartEncoder(Part part, @Nullable Encoder encoder, boolean isRaw) {
         if (encoder == null) {
             // Otherwise an edit of the decoded form would be dropped in silence.
             if (decoded != null && !isRaw) {
-                throw refusal("to encode \"" + part.word() + RecordJson.DECODED + "\", give " + part.option("subject") + ", "
+                throw refusal("to encode \"" + part.word() + RecordJson.DECODED + "\", give " + part.option("subject")
+                        + ", "
                         + part.option("schema") + " or " + part.option("format") + "; to send the stored bytes, "
                         + part.option("format") + " raw");
             } else if (decoded != null && (part == Part.KEY ? record.key : record.value) == null) {

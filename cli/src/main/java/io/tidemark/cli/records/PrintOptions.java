@@ -50,14 +50,13 @@ final class PrintOptions {
 
     /** @throws CommandFailure if the options are wrong */
     RecordPrinter printer(ParseResult parsed) {
-        return new RecordPrinter(decoding.decoder(parsed), decoding.filter(parsed), layout(parsed), parsed.hasMatchedOption("--group"));
+        return new RecordPrinter(
+                decoding.decoder(parsed), decoding.filter(parsed), layout(parsed), parsed.hasMatchedOption("--group"));
     }
 
     private RecordPrinter.Layout layout(ParseResult parsed) {
         boolean terminal = Terminals.current().output();
-        if (delimiter != null
-                && (choice != Choice.table
-                        || parsed.hasMatchedOption("--format"))) {
+        if (delimiter != null && (choice != Choice.table || parsed.hasMatchedOption("--format"))) {
             throw new CommandFailure(ExitCode.USAGE, "-K cannot be combined with --format or --output json");
         }
         try {

@@ -175,7 +175,9 @@ public final class ProduceCommand implements Callable<Integer> {
                     : TargetTopic.findOrAssume(cluster, topic, input.partition());
             RecordInput records = new RecordInput(input, parser, encoding, target);
             if (dryRun.isAsked()) {
-                preview(target, shown -> records.checkAll(converted, OutputStream.nullOutputStream(), shown::add, out::note));
+                preview(
+                        target,
+                        shown -> records.checkAll(converted, OutputStream.nullOutputStream(), shown::add, out::note));
             } else if (stream || !input.encodes()) {
                 produce(producer(config, target), records.lines(converted), records);
             } else {
@@ -241,8 +243,7 @@ public final class ProduceCommand implements Callable<Integer> {
         Runtime.getRuntime().halt(ExitCode.FAILED);
     }
 
-    private void sendAll(Producer producer, LineReader lines, RecordInput records, Progress shown)
-            throws IOException {
+    private void sendAll(Producer producer, LineReader lines, RecordInput records, Progress shown) throws IOException {
         Pacer pacer = new Pacer(new SystemClock(), rate);
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             long number = lines.lines();

@@ -78,9 +78,12 @@ final class ProducePreview {
             return "null";
         }
         String text = cut(Bytes.text(bytes));
-        boolean isText = Bytes.isUtf8(bytes) && text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t');
+        boolean isText =
+                Bytes.isUtf8(bytes) && text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t');
         String hex = HexFormat.of().formatHex(Bytes.copy(bytes), 0, Math.min(SHOWN_CHARS, bytes.remaining()));
-        return bytes.remaining() + (bytes.remaining() == 1 ? " byte, " : " bytes, ") + (isText ? "text " + text : "hex " + cut(hex));
+        return bytes.remaining()
+                + (bytes.remaining() == 1 ? " byte, " : " bytes, ")
+                + (isText ? "text " + text : "hex " + cut(hex));
     }
 
     private static String cut(String text) {

@@ -65,7 +65,8 @@ public final class RecordJson {
         return Output.Json.text(json);
     }
 
-    static void addContent(JsonObject json, @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<Header> headers) {
+    static void addContent(
+            JsonObject json, @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<Header> headers) {
         add(json, "key", key);
         add(json, "value", value);
         json.add("headers", headers(headers));

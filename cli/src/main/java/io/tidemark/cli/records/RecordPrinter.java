@@ -32,7 +32,8 @@ final class RecordPrinter implements ConsumeRun.Printer {
     }
 
     /** @param commits whether a record that is left out is never read again */
-    RecordPrinter(Function<ConsumerRecord, DecodedRecord> decoder, RecordFilter filter, Layout layout, boolean commits) {
+    RecordPrinter(
+            Function<ConsumerRecord, DecodedRecord> decoder, RecordFilter filter, Layout layout, boolean commits) {
         this.decoder = decoder;
         this.filter = filter;
         this.layout = layout;

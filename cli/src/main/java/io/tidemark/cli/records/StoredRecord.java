@@ -42,7 +42,8 @@ record StoredRecord(TopicPartition partition, long offset) {
         if (!topic.partitions().containsKey(partition.partition())) {
             throw TopicLookup.noPartition(what(), topic, partition.partition());
         }
-        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls(), cluster.tokens())) {
+        try (Consumer consumer =
+                Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls(), cluster.tokens())) {
             long start = consumer.endOf(partition, LogPosition.EARLIEST, cluster.timeout());
             long end = consumer.highWatermark(partition, cluster.timeout());
             if (offset < start) {

@@ -63,7 +63,9 @@ record TargetTopic(String name, int partitions, int maxBatchBytes, boolean isCom
         Map<String, String> settings = new HashMap<>();
         admin.describeCluster()
                 .thenCompose(metadata -> admin.describeConfigs(
-                        Objects.requireNonNull(metadata.brokers().get(metadata.answeredBy())).client(), name))
+                        Objects.requireNonNull(metadata.brokers().get(metadata.answeredBy()))
+                                .client(),
+                        name))
                 .orTimeout(SETTINGS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> List.of())
                 .join()

@@ -7,7 +7,8 @@ public final class SchemaSize {
     private int declarations;
 
     public static void check(SchemaText schema, List<SchemaText> references) throws SchemaException {
-        long referred = references.stream().mapToLong(each -> each.text().length()).sum();
+        long referred =
+                references.stream().mapToLong(each -> each.text().length()).sum();
         check(schema.text().length() + referred, references.size());
     }
 

@@ -23,7 +23,8 @@ public final class EncodeOptions {
     @Option(
             names = "--value-schema-id",
             paramLabel = "ID",
-            description = "encode by this schema of the registry; with --value-schema, write this id as a prefix; default: none")
+            description =
+                    "encode by this schema of the registry; with --value-schema, write this id as a prefix; default: none")
     private @Nullable Integer valueId;
 
     @Option(
@@ -32,7 +33,10 @@ public final class EncodeOptions {
             description = Serdes.SIMPLE_FORMATS + ", or raw for the stored bytes of decoded JSON input; default: none")
     private @Nullable String valueFormat;
 
-    @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "as --value-subject, for keys; default: none")
+    @Option(
+            names = "--key-subject",
+            paramLabel = "SUBJECT",
+            description = "as --value-subject, for keys; default: none")
     private @Nullable String keySubject;
 
     @Option(names = "--key-version", paramLabel = "N", description = "version of that subject; default latest")
@@ -48,7 +52,10 @@ public final class EncodeOptions {
     private SchemaOptions schemas = new SchemaOptions();
 
     private record Wanted(
-            @Nullable String subject, @Nullable String version, @Nullable Integer id, @Nullable String format) {}
+            @Nullable String subject,
+            @Nullable String version,
+            @Nullable Integer id,
+            @Nullable String format) {}
 
     private Wanted wanted(Part part) {
         return part == Part.KEY
@@ -131,13 +138,15 @@ public final class EncodeOptions {
         }
         Types types = schema.source().types();
         Types.Choice type = types.choose(schemas.message(part), part);
-        return Encoder.prefixed(types.kind().describe(type.framed()) + ", " + schema.origin(), types, type, schema.id());
+        return Encoder.prefixed(
+                types.kind().describe(type.framed()) + ", " + schema.origin(), types, type, schema.id());
     }
 
     private RegistryClient registry() {
         RegistryClient registry = schemas.registry();
         if (registry == null) {
-            throw new CommandFailure(ExitCode.USAGE, "there is no registry", "give --registry, or add it to the profile");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "there is no registry", "give --registry, or add it to the profile");
         }
         return registry;
     }

@@ -30,7 +30,10 @@ public final class Encoder {
         byte[] prefix = Frame.prefix(id, types.indexesOf(type));
         return new Encoder(format, json -> {
             byte[] payload = type.framed().encode(StrictJson.parse(json));
-            return ByteBuffer.allocate(prefix.length + payload.length).put(prefix).put(payload).array();
+            return ByteBuffer.allocate(prefix.length + payload.length)
+                    .put(prefix)
+                    .put(payload)
+                    .array();
         });
     }
 

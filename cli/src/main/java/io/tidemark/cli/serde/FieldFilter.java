@@ -93,7 +93,7 @@ public final class FieldFilter {
     private boolean matchesFrom(JsonElement json, int depth) {
         Step step = depth < path.size() ? path.get(depth) : null;
         if (json instanceof JsonArray items) {
-            return step != null && step.name() == null
+            return (step != null && step.name() == null)
                     ? step.index() < items.size() && matchesFrom(items.get(step.index()), depth + 1)
                     : items.asList().stream().anyMatch(item -> matchesFrom(item, depth));
         } else if (step == null) {

@@ -78,8 +78,8 @@ final class FileDecoder extends PartDecoder {
         Types.Choice choice = choice();
         List<Integer> indexes = frame.readIndexes();
         if (!format.equals(Serdes.PREFIXED) && !indexes.equals(file.types().indexesOf(choice))) {
-            throw new SchemaException("its prefix names another message than " + message + "; "
-                    + part.option("format") + " prefixed overrides that");
+            throw new SchemaException("its prefix names another message than " + message + "; " + part.option("format")
+                    + " prefixed overrides that");
         }
         return choice.framed();
     }

@@ -6,7 +6,8 @@ import java.net.URISyntaxException;
 /** The rules for a registry's URL. */
 public final class RegistryAddress {
     private static final int MAX_PORT = 65_535;
-    private static final String RULE = "must be one URL such as https://host:8081/path, without a user, password or query";
+    private static final String RULE =
+            "must be one URL such as https://host:8081/path, without a user, password or query";
 
     private RegistryAddress() {}
 

@@ -38,7 +38,8 @@ final class RegistryDecoder extends PartDecoder {
         }
         SchemaCache.Lookup lookup = cache.get(frame.id());
         if (lookup instanceof SchemaCache.Absent absent) {
-            return new Decoded.Failed(frame.id() + ": " + absent.why().reason(), absent.why().isTransient());
+            return new Decoded.Failed(
+                    frame.id() + ": " + absent.why().reason(), absent.why().isTransient());
         }
         try {
             Types types = ((SchemaCache.Found) lookup).schema().types();

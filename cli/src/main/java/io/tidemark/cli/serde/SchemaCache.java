@@ -172,7 +172,9 @@ final class SchemaCache {
             Duration pause = absent.why().isTransient() ? RETRY_UNAVAILABLE : RETRY_MISSING;
             failures.put(id, new Failure(absent, nowNs + pause.toNanos()));
             skipped = new Absent(new Decoded.Failed(
-                    "not looked up, because other lookups have just failed (" + absent.why().reason() + ")", true));
+                    "not looked up, because other lookups have just failed ("
+                            + absent.why().reason() + ")",
+                    true));
         }
         while (schemas.size() > MAX_ENTRIES || totalLength > MAX_TOTAL_LENGTH) {
             totalLength -= removeEldest(schemas).length();

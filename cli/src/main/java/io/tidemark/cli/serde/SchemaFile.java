@@ -68,7 +68,8 @@ record SchemaFile(String name, Types types) {
                 return SchemaKind.JSON;
             }
         }
-        throw new SchemaException("its language is not clear; name it .avsc for Avro, or add \"$schema\" for JSON Schema");
+        throw new SchemaException(
+                "its language is not clear; name it .avsc for Avro, or add \"$schema\" for JSON Schema");
     }
 
     private static String text(Path file) throws IOException {
@@ -112,7 +113,8 @@ record SchemaFile(String name, Types types) {
                         .map(directory -> directory.resolve(name).normalize())
                         .filter(path -> directories.stream().anyMatch(path::startsWith) && Files.isRegularFile(path))
                         .findFirst()
-                        .orElseThrow(() -> new IOException("no such file in the schema's directory or a --schema-path"));
+                        .orElseThrow(
+                                () -> new IOException("no such file in the schema's directory or a --schema-path"));
                 return new SchemaText(name, text(found));
             } catch (IOException | InvalidPathException e) {
                 String problem = e instanceof IOException io ? Failures.words(io) : e.getMessage();

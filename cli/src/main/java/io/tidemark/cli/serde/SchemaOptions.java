@@ -23,7 +23,8 @@ public final class SchemaOptions {
     @Option(
             names = "--value-schema",
             paramLabel = "FILE",
-            description = "schema of values: .avsc, .proto, a descriptor set (.desc) or JSON Schema (.json); default: none")
+            description =
+                    "schema of values: .avsc, .proto, a descriptor set (.desc) or JSON Schema (.json); default: none")
     private @Nullable Path valueFile;
 
     @Option(
@@ -35,7 +36,10 @@ public final class SchemaOptions {
     @Option(names = "--key-schema", paramLabel = "FILE", description = "as --value-schema, for keys; default: none")
     private @Nullable Path keyFile;
 
-    @Option(names = "--key-message", paramLabel = "NAME", description = "as --value-message, for keys, with the same default")
+    @Option(
+            names = "--key-message",
+            paramLabel = "NAME",
+            description = "as --value-message, for keys, with the same default")
     private String keyMessage = "";
 
     @Option(
@@ -44,7 +48,10 @@ public final class SchemaOptions {
             description = "look for a schema file's imports here; repeatable; default: only in the file's directory")
     private List<Path> searchPath = new ArrayList<>();
 
-    @Option(names = "--registry", paramLabel = "URL", description = "schema registry; default: the profile's, else none")
+    @Option(
+            names = "--registry",
+            paramLabel = "URL",
+            description = "schema registry; default: the profile's, else none")
     private @Nullable String url;
 
     @Option(
@@ -176,10 +183,13 @@ public final class SchemaOptions {
         if (basic.isEmpty() && token.isEmpty()) {
             return null;
         } else if (basic.isPresent() && token.isPresent()) {
-            throw new CommandFailure(ExitCode.USAGE, "--registry-basic-file and --registry-token-file exclude each other");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--registry-basic-file and --registry-token-file exclude each other");
         } else if (!RegistryAddress.isConfidential(base)) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "credentials are sent without TLS only to a registry on loopback", "use an https URL");
+                    ExitCode.USAGE,
+                    "credentials are sent without TLS only to a registry on loopback",
+                    "use an https URL");
         }
         return basic.isPresent()
                 ? new RegistryCredentials(RegistryCredentials.Scheme.BASIC, basic.get())

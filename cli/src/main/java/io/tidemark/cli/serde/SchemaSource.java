@@ -27,7 +27,9 @@ final class SchemaSource {
     /** In characters. */
     int length() {
         return root.text().length()
-                + references.stream().mapToInt(each -> each.name().length() + each.text().length()).sum();
+                + references.stream()
+                        .mapToInt(each -> each.name().length() + each.text().length())
+                        .sum();
     }
 
     synchronized Types types() throws SchemaException {

@@ -70,11 +70,12 @@ public final class Serdes {
     /** @throws IllegalArgumentException with a message for users */
     public Decoder decoder(Part part, String format) {
         if (!formats(part).contains(format)) {
-            throw new IllegalArgumentException(switch (format) {
-                case REGISTRY -> "the format registry requires --registry, or a profile that has one";
-                case BARE, PREFIXED -> "the format " + format + " requires " + part.option("schema");
-                default -> "the format must be one of " + String.join(", ", formats(part));
-            });
+            throw new IllegalArgumentException(
+                    switch (format) {
+                        case REGISTRY -> "the format registry requires --registry, or a profile that has one";
+                        case BARE, PREFIXED -> "the format " + format + " requires " + part.option("schema");
+                        default -> "the format must be one of " + String.join(", ", formats(part));
+                    });
         }
         Local local = files.get(part);
         return switch (format) {

@@ -68,14 +68,22 @@ enum SimpleType {
         ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
         Walk walk = new Walk();
         return switch (this) {
-            case INT16 -> bytes.putShort((short) Scalars.integer(json, Short.SIZE, true, walk)).array();
-            case INT32 -> bytes.putInt((int) Scalars.integer(json, Integer.SIZE, true, walk)).array();
-            case INT64 -> bytes.putLong(Scalars.integer(json, Long.SIZE, true, walk)).array();
-            case FLOAT32 -> bytes.putFloat((float) Scalars.floating(json, true, walk)).array();
+            case INT16 ->
+                bytes.putShort((short) Scalars.integer(json, Short.SIZE, true, walk))
+                        .array();
+            case INT32 ->
+                bytes.putInt((int) Scalars.integer(json, Integer.SIZE, true, walk))
+                        .array();
+            case INT64 ->
+                bytes.putLong(Scalars.integer(json, Long.SIZE, true, walk)).array();
+            case FLOAT32 ->
+                bytes.putFloat((float) Scalars.floating(json, true, walk)).array();
             case FLOAT64 -> bytes.putDouble(Scalars.floating(json, false, walk)).array();
             // Kafka's serializer writes lower case, and a key's bytes choose its partition.
-            case UUID -> uuid(Scalars.string(json, walk)).toLowerCase(Locale.ROOT).getBytes(UTF_8);
-            case UUID_BYTES -> HexFormat.of().parseHex(uuid(Scalars.string(json, walk)).replace("-", ""));
+            case UUID ->
+                uuid(Scalars.string(json, walk)).toLowerCase(Locale.ROOT).getBytes(UTF_8);
+            case UUID_BYTES ->
+                HexFormat.of().parseHex(uuid(Scalars.string(json, walk)).replace("-", ""));
         };
     }
 

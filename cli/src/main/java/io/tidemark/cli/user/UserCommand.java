@@ -197,8 +197,7 @@ public final class UserCommand {
         @Override
         public Integer call() {
             Principal user = edit.user();
-            confirmation.require(
-                    "User " + user + " will no longer be able to connect.", "the user was not deleted");
+            confirmation.require("User " + user + " will no longer be able to connect.", "the user was not deleted");
             return edit.apply(UserChange.Kind.DELETE, user, List.of(), "Deleted", "Would delete");
         }
     }

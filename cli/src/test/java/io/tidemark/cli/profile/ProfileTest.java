@@ -146,7 +146,9 @@ final class ProfileTest {
     @Test
     void shouldRefuseARegistrysPasswordWithoutPrintingIt() {
         for (String options : List.of("https://me:hunter2@r", "https://r --registry-basic-file me:hunter2")) {
-            assertThat(run("profile create p -b b:1 --registry " + options)).startsWith("64 ").doesNotContain("hunter2");
+            assertThat(run("profile create p -b b:1 --registry " + options))
+                    .startsWith("64 ")
+                    .doesNotContain("hunter2");
         }
     }
 

@@ -22,13 +22,10 @@ final class ConsumeRunTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     private static ConsumeRun run(long limit, SortedMap<TopicPartition, ConsumeRun.Range> ranges) {
-        return new ConsumeRun(
-                limit,
-                ranges,
-                (record, out) -> {
-                        out.write((record.partition().partition() + ":" + record.offset() + " ").getBytes(UTF_8));
-                        return true;
-                });
+        return new ConsumeRun(limit, ranges, (record, out) -> {
+            out.write((record.partition().partition() + ":" + record.offset() + " ").getBytes(UTF_8));
+            return true;
+        });
     }
 
     private static SortedMap<TopicPartition, ConsumeRun.Range> ranges(ConsumeRun.Range first, ConsumeRun.Range second) {

@@ -40,6 +40,8 @@ final class PartEncoderTest {
             --value-format=int16 | {"value":""}                     | it is empty
             """)
     void shouldRefuseWhatIsNotClear(String option, String line, String problem) {
-        assertThatThrownBy(() -> parse(option, line)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(problem);
+        assertThatThrownBy(() -> parse(option, line))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(problem);
     }
 }

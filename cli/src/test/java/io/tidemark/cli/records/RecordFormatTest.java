@@ -79,7 +79,8 @@ final class RecordFormatTest {
         LogRecord record = new LogRecord(0, 0, null, bytes("\u001b[2J\r\t$1ü\n"), List.of(new Header("\u009b", null)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        new RecordFormat("\\x1b%k %K %v%h", "NULL", true).write(DecodedRecord.raw(new ConsumerRecord(RECORD.partition(), record, 1)), out);
+        new RecordFormat("\\x1b%k %K %v%h", "NULL", true)
+                .write(DecodedRecord.raw(new ConsumerRecord(RECORD.partition(), record, 1)), out);
 
         assertThat(out.toString(UTF_8)).isEqualTo("\u001bNULL -1 \\u001b[2J\\u000d\t$1ü\n\\u009b=NULL");
     }

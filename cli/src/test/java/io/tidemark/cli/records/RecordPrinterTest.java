@@ -27,7 +27,8 @@ final class RecordPrinterTest {
             parsed.commandSpec().findOption("--registry").setValue("https://registry.invalid");
             parsed.commandSpec().findOption("--registry-token-file").setValue("missing");
         }
-        RecordPrinter printer = ((PrintOptions) parsed.commandSpec().mixins().get("printing").userObject()).printer(parsed);
+        RecordPrinter printer =
+                ((PrintOptions) parsed.commandSpec().mixins().get("printing").userObject()).printer(parsed);
         printer.warnThrough(warnings::add);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (int i = 0; i < values.length; i++) {
@@ -46,7 +47,8 @@ final class RecordPrinterTest {
 
     @Test
     void shouldPrintAMisfitAsItIsAndWarnOnce() throws IOException {
-        assertThat(print(false, "--value-format int16 -f %S:%v,", "abc", "\0\7", "def")).isEqualTo("3:abc,2:7,3:def,");
+        assertThat(print(false, "--value-format int16 -f %S:%v,", "abc", "\0\7", "def"))
+                .isEqualTo("3:abc,2:7,3:def,");
         assertThat(warnings)
                 .satisfiesExactly(
                         first -> assertThat(first).contains("at offset 0: int16 has 2 bytes, not 3"),
@@ -66,7 +68,8 @@ final class RecordPrinterTest {
     @Test
     void shouldFilter() throws IOException {
         assertThat(print(false, "--value-format int16 --grep 49", "ab", "49")).isEqualTo("24930\n");
-        assertThat(print(false, "--where a>1 --where a<3", "{\"a\":3}", "text", "{\"a\":2}")).isEqualTo("{\"a\":2}\n");
+        assertThat(print(false, "--where a>1 --where a<3", "{\"a\":3}", "text", "{\"a\":2}"))
+                .isEqualTo("{\"a\":2}\n");
         assertThat(warnings).singleElement().asString().contains("neither a schema nor JSON", "offset 1");
     }
 

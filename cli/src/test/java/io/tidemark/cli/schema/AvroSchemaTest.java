@@ -97,7 +97,8 @@ final class AvroSchemaTest {
 
     @Test
     void shouldReadSeveralBlocks() throws SchemaException {
-        assertThat(decode(avro("{'type':'array','items':'int'}"), "03040204020600")).isEqualTo("[1,2,3]");
+        assertThat(decode(avro("{'type':'array','items':'int'}"), "03040204020600"))
+                .isEqualTo("[1,2,3]");
     }
 
     @Test
@@ -105,7 +106,8 @@ final class AvroSchemaTest {
         SchemaText inner = text("a-b.In", "/* licence */" + avroRecord("a-b.In", "{'name':'<b>','type':'int'}"));
         SchemaText outer = text("a-b.Out", avroRecord("a-b.Out", "{'name':'in','type':'In'}"));
 
-        assertThat(decode(avro("['a-b.In','a-b.Out']", inner, outer), "0202")).isEqualTo("{'a-b.Out':{'in':{'<b>':1}}}");
+        assertThat(decode(avro("['a-b.In','a-b.Out']", inner, outer), "0202"))
+                .isEqualTo("{'a-b.Out':{'in':{'<b>':1}}}");
         assertThat(avro("'a-b.In'", inner).name()).isEqualTo("a-b.In");
         assertThatThrownBy(() -> avro(outer.text())).hasMessageContaining("a-b.In");
     }

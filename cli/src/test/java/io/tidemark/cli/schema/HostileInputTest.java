@@ -31,7 +31,9 @@ final class HostileInputTest {
                 .start();
         try {
             boolean passed = process.waitFor(100, TimeUnit.SECONDS) && process.exitValue() == 0;
-            assertThat(passed).as("seed %d%n%s", seed, Files.readString(log, ISO_8859_1)).isTrue();
+            assertThat(passed)
+                    .as("seed %d%n%s", seed, Files.readString(log, ISO_8859_1))
+                    .isTrue();
         } finally {
             process.destroyForcibly();
         }

@@ -65,13 +65,17 @@ final class HostileInputs {
     }
 
     private void damagedInputs() throws SchemaException {
-        String value = "{'s':'text','n':12.5,'t':'2026-01-02T03:04:05Z','m':{'k':[1,'a']},'r':[{'s':'é','m':{},'r':[]}]}";
+        String value =
+                "{'s':'text','n':12.5,'t':'2026-01-02T03:04:05Z','m':{'k':[1,'a']},'r':[{'s':'é','m':{},'r':[]}]}";
         damage(Samples::avro, value, avroRecord("R", """
                 {'name':'s','type':'string'}, {'name':'n','type':['null','float'],'default':null},
                 {'name':'t','type':{'type':'long','logicalType':'timestamp-micros'},'default':0},
                 {'name':'m','type':{'type':'map','values':{'type':'array','items':['int','bytes','boolean']}}},
                 {'name':'r','type':{'type':'array','items':'R'}}"""));
-        damage(Samples::proto, value, "string s=1; oneof o {float n=2;} Timestamp t=3; map<string,Value> m=4; repeated M r=5;");
+        damage(
+                Samples::proto,
+                value,
+                "string s=1; oneof o {float n=2;} Timestamp t=3; map<string,Value> m=4; repeated M r=5;");
         damage(Samples::jsonSchema, value, "{'properties':{'s':{'pattern':'.*'},'r':{'items':{'$ref':'#'}}}}");
         byte[] descriptor = StructProto.getDescriptor().toProto().toByteArray();
         for (int i = 0; i < DAMAGED_RECORDS; i++) {
@@ -132,7 +136,10 @@ final class HostileInputs {
         refused("long decimal", "digits", () -> decode(avro(decimal + "0}"), ZIGZAG_200_000 + "7f".repeat(200_000)));
         refused("huge scale, read", "digits", () -> decode(avro(decimal + "2000000000}"), "0201"));
         refused("huge scale, written", "digits", () -> encode(avro(decimal + "2000000000}"), "1"));
-        refused("many scales", "steps", () -> decode(arrayOf(decimal + "390}"), ZIGZAG_200_000 + "0201".repeat(200_000)));
+        refused(
+                "many scales",
+                "steps",
+                () -> decode(arrayOf(decimal + "390}"), ZIGZAG_200_000 + "0201".repeat(200_000)));
     }
 
     private void avroSchemas() {
@@ -140,7 +147,8 @@ final class HostileInputs {
         refused("name of itself", "Undefined", () -> avro("'A'", text("A", "'A'")));
         refused("long namespace", "longer", () -> avro(avroRecord("n".repeat(1_000_000) + ".R", "")));
         refused("default in itself", "deeper", () -> encode(avro(avroRecord("R", defaulted("a", "R"))), "{}"));
-        String doubling = many(40, ",", i -> avroRecord("R" + (i + 1), defaulted("a", "R" + i) + "," + defaulted("b", "R" + i)));
+        String doubling =
+                many(40, ",", i -> avroRecord("R" + (i + 1), defaulted("a", "R" + i) + "," + defaulted("b", "R" + i)));
         SchemaText types = text("types", "[" + avroRecord("R0", "") + "," + doubling + "]");
         refused("doubling defaults", "items", () -> encode(avro("'R40'", types), "{}"));
         refused("doubling records", "items", () -> decode(avro("'R40'", types), ""));
@@ -176,7 +184,10 @@ final class HostileInputs {
         refused("many comments", "line 500001", () -> protoFile("//c\n".repeat(500_000) + "?"));
         refused("long package", "longer", () -> protoFile("package " + "a.".repeat(500_000) + "a;"));
         refused("import of itself", "itself", () -> protoFile("import 'b';", text("b", "import 'b';")));
-        refused("many files", "more than", () -> ProtoFile.ofDescriptorSet("\n\0".repeat(1_000_000).getBytes(UTF_8)));
+        refused(
+                "many files",
+                "more than",
+                () -> ProtoFile.ofDescriptorSet("\n\0".repeat(1_000_000).getBytes(UTF_8)));
     }
 
     private void jsonValues() {
@@ -204,13 +215,22 @@ final class HostileInputs {
         String object = "{" + many(1_000, ",", i -> "'k" + i + "':1") + "}";
         refused("doubling properties", "steps", () -> encode(doubling("allOf", "{'propertyNames':{}}", ""), object));
         String key = "'" + "k".repeat(40_000) + "'";
-        refused("doubling names", "steps", () -> encode(doubling("allOf", "{'required':[" + key + "]}", ""), "{" + key + ":1}"));
+        refused(
+                "doubling names",
+                "steps",
+                () -> encode(doubling("allOf", "{'required':[" + key + "]}", ""), "{" + key + ":1}"));
         String unevaluated = "'unevaluatedProperties':false,";
-        refused("doubling annotations", "steps", () -> encode(doubling("allOf", "{'properties':{}}", unevaluated), "{}"));
+        refused(
+                "doubling annotations",
+                "steps",
+                () -> encode(doubling("allOf", "{'properties':{}}", unevaluated), "{}"));
     }
 
     private static Schema doubling(String keyword, String leaf, String more) throws SchemaException {
-        String levels = many(40, ",", i -> "'d%d':{'%s':[{'$ref':'#/$defs/d%d'},{'$ref':'#/$defs/d%d'}]}".formatted(i + 1, keyword, i, i));
+        String levels = many(
+                40,
+                ",",
+                i -> "'d%d':{'%s':[{'$ref':'#/$defs/d%d'},{'$ref':'#/$defs/d%d'}]}".formatted(i + 1, keyword, i, i));
         return jsonSchema("{'$schema':'https://json-schema.org/draft/2020-12/schema'," + more
                 + "'$ref':'#/$defs/d40','$defs':{'d0':" + leaf + "," + levels + "}}");
     }

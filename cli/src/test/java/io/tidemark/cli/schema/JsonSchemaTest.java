@@ -94,9 +94,11 @@ final class JsonSchemaTest {
     @Test
     void shouldOpenNothingForAReference(@TempDir Path directory) throws IOException {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
-            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);
+            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
             String url = "http://localhost:" + server.socket().getLocalPort() + "/b.json";
-            String file = Files.writeString(directory.resolve("b.json"), "{}").toUri().toString();
+            String file =
+                    Files.writeString(directory.resolve("b.json"), "{}").toUri().toString();
 
             for (String target : List.of(url, file, "classpath:draft-07/schema")) {
                 assertThatThrownBy(() -> encode(jsonSchema("{'$ref':'" + target + "'}"), "{}"))

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
+import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
-import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.util.JsonFormat;
 import io.tidemark.cli.schema.protobuf.ProtoFile;
 import java.nio.ByteBuffer;
@@ -130,16 +130,22 @@ final class ProtoFileTest {
 
     @Test
     void shouldReadDescriptorsAndAgreeWithProtobufsOwnJson() throws Exception {
-        FileDescriptorProto file = DescriptorProtos.getDescriptor().toProto().toBuilder().setName("copy.proto").build();
-        JsonElement expected = StrictJson.parse(
-                JsonFormat.printer().preservingProtoFieldNames().alwaysPrintFieldsWithNoPresence().print(file));
+        FileDescriptorProto file = DescriptorProtos.getDescriptor().toProto().toBuilder()
+                .setName("copy.proto")
+                .build();
+        JsonElement expected = StrictJson.parse(JsonFormat.printer()
+                .preservingProtoFieldNames()
+                .alwaysPrintFieldsWithNoPresence()
+                .print(file));
 
         for (ProtoFile parsed : List.of(
                 protoFile(Base64.getEncoder().encodeToString(file.toByteArray())),
-                ProtoFile.ofDescriptorSet(FileDescriptorSet.newBuilder().addFile(file).build().toByteArray()))) {
+                ProtoFile.ofDescriptorSet(
+                        FileDescriptorSet.newBuilder().addFile(file).build().toByteArray()))) {
             Schema schema = parsed.message("FileDescriptorProto");
             assertThat(schema.decode(ByteBuffer.wrap(file.toByteArray()))).isEqualTo(expected);
-            assertThat(schema.encode(StrictJson.parse(JsonFormat.printer().print(file)))).isEqualTo(file.toByteArray());
+            assertThat(schema.encode(StrictJson.parse(JsonFormat.printer().print(file))))
+                    .isEqualTo(file.toByteArray());
         }
     }
 

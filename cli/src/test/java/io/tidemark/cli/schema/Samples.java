@@ -48,7 +48,9 @@ final class Samples {
     }
 
     static String decode(Schema schema, String hex) throws SchemaException {
-        return schema.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))).toString().replace('"', '\'');
+        return schema.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)))
+                .toString()
+                .replace('"', '\'');
     }
 
     static String encode(Schema schema, String value) throws SchemaException {

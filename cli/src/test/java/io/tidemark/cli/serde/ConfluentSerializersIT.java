@@ -26,9 +26,10 @@ import picocli.CommandLine;
 /** Exchanges the values of serializers/cases.js with npm's {@code @confluentinc/schemaregistry}, whose installation takes 170 MB. */
 @Tag("slow")
 final class ConfluentSerializersIT {
-    private static final Path SOURCES = Path.of("src/test/resources/serializers").toAbsolutePath();
-    private static final Path MODULES =
-            Path.of(System.getenv().getOrDefault("TIDEMARK_KAFKA_CLIENTS", ""), "schemaregistry-1.10.1", "node_modules");
+    private static final Path SOURCES =
+            Path.of("src/test/resources/serializers").toAbsolutePath();
+    private static final Path MODULES = Path.of(
+            System.getenv().getOrDefault("TIDEMARK_KAFKA_CLIENTS", ""), "schemaregistry-1.10.1", "node_modules");
 
     @Test
     void shouldReadTheirRecordsAndWriteRecordsThatTheyRead(@TempDir Path directory) throws Exception {
@@ -52,7 +53,8 @@ final class ConfluentSerializersIT {
         JsonElement json = sample.get("json");
         int version = sample.get("version").getAsInt();
         String subject = "--value-subject=" + sample.get("subject").getAsString() + "-value";
-        String message = "--value-message=" + (sample.has("message") ? sample.get("message").getAsString() : "");
+        String message = "--value-message="
+                + (sample.has("message") ? sample.get("message").getAsString() : "");
 
         assertDecodes(theirs, json, registry);
         byte[] ours = encode(json, registry, subject, "--value-version=" + version, message);
@@ -60,28 +62,37 @@ final class ConfluentSerializersIT {
             // This registry returns the serializer's descriptor, where Confluent's returns text.
             String text = "--value-schema=" + SOURCES.resolve("shop.proto");
             assertDecodes(theirs, json, text);
-            assertThat(encode(json, text, "--value-schema-id=" + ByteBuffer.wrap(theirs).getInt(1), message)).isEqualTo(ours);
+            assertThat(encode(
+                            json,
+                            text,
+                            "--value-schema-id=" + ByteBuffer.wrap(theirs).getInt(1),
+                            message))
+                    .isEqualTo(ours);
         }
         return ours;
     }
 
     private static void assertDecodes(byte[] bytes, JsonElement expected, String option) {
-        Decoder decoder = CommandLine.populateCommand(new SchemaOptions(), option).open().values(Serdes.AUTO);
+        Decoder decoder =
+                CommandLine.populateCommand(new SchemaOptions(), option).open().values(Serdes.AUTO);
         assertThat(decoder.decode(new LogRecord(0, 0, null, ByteBuffer.wrap(bytes), List.of())))
-                .isInstanceOfSatisfying(Decoded.Value.class, value -> assertThat(value.json()).isEqualTo(expected));
+                .isInstanceOfSatisfying(
+                        Decoded.Value.class, value -> assertThat(value.json()).isEqualTo(expected));
     }
 
     private static byte[] encode(JsonElement json, String... options) throws SchemaException {
-        Encoder encoder = CommandLine.populateCommand(new EncodeOptions(), options).encoder(Part.VALUE);
+        Encoder encoder =
+                CommandLine.populateCommand(new EncodeOptions(), options).encoder(Part.VALUE);
         return requireNonNull(encoder).encode(json.toString());
     }
 
     private static void drive(String mode, TestRegistry registry, Path file) throws IOException, InterruptedException {
         Path log = file.resolveSibling(mode + ".log");
-        ProcessBuilder builder =
-                new ProcessBuilder("node", SOURCES.resolve("driver.js").toString(), mode, registry.url(), file.toString());
+        ProcessBuilder builder = new ProcessBuilder(
+                "node", SOURCES.resolve("driver.js").toString(), mode, registry.url(), file.toString());
         builder.environment().put("NODE_PATH", MODULES.toString());
-        Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process process =
+                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
             boolean passed = process.waitFor(2, TimeUnit.MINUTES) && process.exitValue() == 0;
             assertThat(passed).as("%s", Files.readString(log)).isTrue();

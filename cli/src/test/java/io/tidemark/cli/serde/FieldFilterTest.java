@@ -31,18 +31,41 @@ final class FieldFilterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "id=9007199254740993", "big>9", "zip=007", "none=null", "\"a.b\"=true", "key=k1", "value.key == 1", "\"key\"=1",
-        "day>=2026-02", "lines.price=2.5", "lines[1].sku=c", "lines.sku~ b", "lines.sku!=c", "amount=1", "amount.long=1"
-    })
+    @ValueSource(
+            strings = {
+                "id=9007199254740993",
+                "big>9",
+                "zip=007",
+                "none=null",
+                "\"a.b\"=true",
+                "key=k1",
+                "value.key == 1",
+                "\"key\"=1",
+                "day>=2026-02",
+                "lines.price=2.5",
+                "lines[1].sku=c",
+                "lines.sku~ b",
+                "lines.sku!=c",
+                "amount=1",
+                "amount.long=1"
+            })
     void shouldMatch(String filter) {
         assertThat(FieldFilter.parse(filter).matches(RECORD)).isTrue();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "id=9007199254740992", "zip=7", "none=\"null\"", "none>a", "missing!=1", "key=1", "day>1", "lines[0].sku=c", "lines[2].sku=c"
-    })
+    @ValueSource(
+            strings = {
+                "id=9007199254740992",
+                "zip=7",
+                "none=\"null\"",
+                "none>a",
+                "missing!=1",
+                "key=1",
+                "day>1",
+                "lines[0].sku=c",
+                "lines[2].sku=c"
+            })
     void shouldNotMatch(String filter) {
         assertThat(FieldFilter.parse(filter).matches(RECORD)).isFalse();
     }

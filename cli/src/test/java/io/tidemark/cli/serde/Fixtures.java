@@ -25,12 +25,14 @@ final class Fixtures {
     }
 
     static String encode(String json, String... options) throws SchemaException {
-        Encoder encoder = CommandLine.populateCommand(new EncodeOptions(), options).encoder(Part.VALUE);
+        Encoder encoder =
+                CommandLine.populateCommand(new EncodeOptions(), options).encoder(Part.VALUE);
         return HexFormat.of().formatHex(encoder.encode(json));
     }
 
     static ByteBuffer bytes(String hex) {
-        return ByteBuffer.wrap(HexFormat.of().parseHex(hex.replaceAll("[ -]", ""))).asReadOnlyBuffer();
+        return ByteBuffer.wrap(HexFormat.of().parseHex(hex.replaceAll("[ -]", "")))
+                .asReadOnlyBuffer();
     }
 
     static LogRecord record(String hex, Header... headers) {

@@ -65,7 +65,8 @@ final class RegistryTest {
         assertThat(open(address).values("auto").decode(Fixtures.record("0000000002 020200")))
                 .hasToString("Value[json=[{\"id\":1}], format=Avro, schema 2]");
         assertThat(registry.requests().get(1)).contains("/v7/subjects/a%2F..%2Fb%20c%2B%C3%BC%3F%23%25/versions/1");
-        assertThatThrownBy(() -> encode("1", address, "--value-subject=..")).hasMessageContaining("not a valid subject");
+        assertThatThrownBy(() -> encode("1", address, "--value-subject=.."))
+                .hasMessageContaining("not a valid subject");
     }
 
     @Test
@@ -86,7 +87,8 @@ final class RegistryTest {
         String hex = "0000000002" + indexes + "0801";
         Decoder values = open(address).values("auto");
 
-        assertThat(encode(json, address, "--value-subject=m", "--value-message=" + message)).isEqualTo(hex);
+        assertThat(encode(json, address, "--value-subject=m", "--value-message=" + message))
+                .isEqualTo(hex);
         assertThat(decode(values, hex)).isEqualTo(json);
         assertThat(decode(values, "0801", new Header("__value_schema_id", bytes("01" + registry.guid(id) + indexes))))
                 .isEqualTo(json);
@@ -113,7 +115,8 @@ final class RegistryTest {
         assertThat(decode(values, "0000000003 00")).contains("refers to itself");
         assertThat(decode(values, "0000000004 00")).contains("larger than");
         assertThat(decode(values, "0000000005 00")).contains("no such schema", "isTransient=false");
-        assertThat(decode(values, "02", new Header("__value_schema_id", bytes("01")))).contains("holds no schema id");
+        assertThat(decode(values, "02", new Header("__value_schema_id", bytes("01"))))
+                .contains("holds no schema id");
         assertThat(decode(values, "0000000000000001")).isEqualTo("Raw[]");
         assertThat(decode(values, "0000000001 02")).isEqualTo("{\"id\":1}");
     }
@@ -146,16 +149,22 @@ final class RegistryTest {
         Path file = Files.writeString(directory.resolve("secret"), secret + "-expired");
         Decoder values = open(address, option + file).values("auto");
 
-        assertThatThrownBy(() -> encodeOrder(option + file)).hasMessageContaining("401").hasMessageNotContaining("hunter2");
-        assertThatThrownBy(() -> encodeOrder(option + secret)).hasMessageContaining("no such file").hasMessageNotContaining("hunter2");
+        assertThatThrownBy(() -> encodeOrder(option + file))
+                .hasMessageContaining("401")
+                .hasMessageNotContaining("hunter2");
+        assertThatThrownBy(() -> encodeOrder(option + secret))
+                .hasMessageContaining("no such file")
+                .hasMessageNotContaining("hunter2");
         Files.writeString(file, "\ufeff" + secret + "\r\n");
         assertThat(decode(values, "0000000001 02")).isEqualTo("{\"id\":1}");
     }
 
     @Test
     void shouldTrustPlainHttpOnlyOnLoopback() {
-        assertThat(RegistryAddress.isConfidential(URI.create("http://127.0.0.1.invalid"))).isFalse();
-        assertThat(RegistryAddress.isConfidential(URI.create("http://[::1]:8081"))).isTrue();
+        assertThat(RegistryAddress.isConfidential(URI.create("http://127.0.0.1.invalid")))
+                .isFalse();
+        assertThat(RegistryAddress.isConfidential(URI.create("http://[::1]:8081")))
+                .isTrue();
     }
 
     @Test

@@ -83,7 +83,8 @@ final class SchemaCacheTest {
 
     @Test
     void shouldFindARealIdAmidThousandsOfFalseOnes() {
-        assertThat(IntStream.range(0, 10_000).filter(i -> finds(Integer.MAX_VALUE - i))).isEmpty();
+        assertThat(IntStream.range(0, 10_000).filter(i -> finds(Integer.MAX_VALUE - i)))
+                .isEmpty();
 
         assertThat(fetches).isEqualTo(31);
         assertThat(waits(1)).isTrue();

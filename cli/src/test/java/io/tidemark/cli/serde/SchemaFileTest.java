@@ -66,8 +66,10 @@ final class SchemaFileTest {
         String schema = file("shop/c.proto", "syntax = \"proto3\"; import \"shop/m.proto\"; message C { A x = 1; }");
 
         assertThatThrownBy(() -> open(schema)).hasMessageContaining("c.proto refers to shop/m.proto: no such file");
-        assertThat(encode("{\"x\":{\"a\":1}}", schema, "--schema-path=" + directory)).isEqualTo("0a020801");
-        assertThat(encode("{\"a\":1}", schema, "--schema-path=" + directory, "--value-message=A")).isEqualTo("0801");
+        assertThat(encode("{\"x\":{\"a\":1}}", schema, "--schema-path=" + directory))
+                .isEqualTo("0a020801");
+        assertThat(encode("{\"a\":1}", schema, "--schema-path=" + directory, "--value-message=A"))
+                .isEqualTo("0801");
     }
 
     @Test
@@ -79,6 +81,7 @@ final class SchemaFileTest {
 
         assertThat(encode("1", schema)).isEqualTo("31");
         assertThatThrownBy(() -> encode("\"a\"", schema)).isInstanceOf(SchemaException.class);
-        assertThatThrownBy(() -> open(file("sub/up.json", "{\"$ref\":\"../leaf.json\"}"))).hasMessageContaining("--schema-path");
+        assertThatThrownBy(() -> open(file("sub/up.json", "{\"$ref\":\"../leaf.json\"}")))
+                .hasMessageContaining("--schema-path");
     }
 }

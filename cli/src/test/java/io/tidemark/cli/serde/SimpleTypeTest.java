@@ -30,13 +30,21 @@ final class SimpleTypeTest {
     void shouldWriteAUuidInLowerCase() throws Exception {
         byte[] bytes = SimpleType.UUID.encode("00112233-4455-6677-8899-AABBCCDDEEFF");
 
-        assertThat(SimpleType.UUID.decode(ByteBuffer.wrap(bytes)).getAsString()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
+        assertThat(SimpleType.UUID.decode(ByteBuffer.wrap(bytes)).getAsString())
+                .isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "int16, 32768", "int32, 1.5", "int32, 010", "int64, 9223372036854775808", "float32, 1e39", "float32, 1e-50",
-        "float64, 1d", "float64, '1,5'", "uuid, 1-1-1-1-1"
+        "int16, 32768",
+        "int32, 1.5",
+        "int32, 010",
+        "int64, 9223372036854775808",
+        "float32, 1e39",
+        "float32, 1e-50",
+        "float64, 1d",
+        "float64, '1,5'",
+        "uuid, 1-1-1-1-1"
     })
     void shouldRefuseWhatItWouldChange(String type, String text) {
         assertThatThrownBy(() -> Fixtures.encode(text, "--value-format", type)).isInstanceOf(SchemaException.class);

@@ -62,7 +62,8 @@ public final class RangeAssignor implements Assignor {
                 .filter(place -> ordered.get(place).getValue().instanceId() == null)
                 .forEach(free::set);
         Queue<Map.Entry<String, Member>> unplaced = new ArrayDeque<>();
-        for (Map.Entry<String, Member> member : free.stream().mapToObj(ordered::get).toList()) {
+        for (Map.Entry<String, Member> member :
+                free.stream().mapToObj(ordered::get).toList()) {
             int place = previousPlace(member.getValue(), topic);
             if (place != Targets.NO_OWNER && free.get(place)) {
                 free.clear(place);

@@ -211,17 +211,18 @@ final class TestCluster {
 
     private void write(PartitionState before, int leader, int leaderEpoch, List<Member> isr) {
         PartitionState state = new PartitionState(
-                TOPIC,
-                before.partition(),
-                leader,
-                leaderEpoch,
-                before.partitionEpoch() + 1,
-                before.replicas(),
-                isr,
-                isr.size() == 1 ? eligible : List.of(),
-                before.effectiveMinIsr(),
-                1,
-                Movement.NONE).withTier(before.tier());
+                        TOPIC,
+                        before.partition(),
+                        leader,
+                        leaderEpoch,
+                        before.partitionEpoch() + 1,
+                        before.replicas(),
+                        isr,
+                        isr.size() == 1 ? eligible : List.of(),
+                        before.effectiveMinIsr(),
+                        1,
+                        Movement.NONE)
+                .withTier(before.tier());
         states.put(before.partition(), state);
         List.copyOf(lives.keySet()).forEach(id -> push(id, state));
     }

@@ -221,7 +221,8 @@ final class ProgressChecks {
     private boolean awaitsClaim() {
         return !queue.cluster.checks().isIntact(log.partition)
                 && log.remaining().stream()
-                        .anyMatch(batch -> batch.epoch() > savedInEpoch && firstSkipped(batch).isPresent());
+                        .anyMatch(batch -> batch.epoch() > savedInEpoch
+                                && firstSkipped(batch).isPresent());
     }
 
     /** For the end of a run. Saves name only offsets, so they do not show a new record that is skipped at the offset of a lost one. */

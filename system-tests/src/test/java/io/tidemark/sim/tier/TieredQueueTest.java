@@ -77,7 +77,9 @@ final class TieredQueueTest {
         rig.operator.trimTo(10);
         rig.cluster.run(Duration.ofSeconds(11));
         assertThat(worker.stored().next()).isEqualTo(10);
-        assertThat(worker.stored().epochs()).extracting(ShareState.EpochStart::offset).containsExactly(0L, 1L);
+        assertThat(worker.stored().epochs())
+                .extracting(ShareState.EpochStart::offset)
+                .containsExactly(0L, 1L);
 
         rig.cluster.transferLeader(3);
         rig.awaitLeader(3);

@@ -132,12 +132,14 @@ final class RecordCommandsIT extends CommandsIT {
         try (Producer producer = Tidemark.producer(config.withTransactions("dead", ThreeBrokersIT.PATIENCE))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord("dead", 0, beginMs - HOUR_MS, binary, binary, headers)).join();
+            producer.send(new ProducerRecord("dead", 0, beginMs - HOUR_MS, binary, binary, headers))
+                    .join();
             producer.commitTransaction();
         }
         int partition = Murmur2.partition(binary, 3);
 
-        assertThat(run("produce revived --copy-from dead/0/0 --read-only").code()).isEqualTo(4);
+        assertThat(run("produce revived --copy-from dead/0/0 --read-only").code())
+                .isEqualTo(4);
         assertThat(ok("produce revived --copy-from dead/0/0 --dry-run")).contains("to partition " + partition);
         assertThat(ok("produce revived --copy-from dead/0/0")).endsWith("partition " + partition + ", offset 0\n");
 
@@ -145,7 +147,8 @@ final class RecordCommandsIT extends CommandsIT {
         assertThat(List.of(copy.key(), copy.value())).containsOnly(binary);
         assertThat(copy.headers()).isEqualTo(headers);
         assertThat(copy.timestampMs()).isGreaterThanOrEqualTo(beginMs);
-        patiently().until(() -> run("produce revived --copy-from dead/0/1").err().contains("marker"));
+        patiently()
+                .until(() -> run("produce revived --copy-from dead/0/1").err().contains("marker"));
         ok("produce dead --input json", "{\"value\":\"\",\"headers\":[{\"key\":\"\ufffd\",\"value\":null}]}");
         assertThat(run("produce revived --copy-from dead/0/2").err()).contains("a header's name is not UTF-8");
         assertThat(run("produce revived --copy-from dead/0/1").err()).contains("marker");

@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 abstract class ChoreCases extends ConsoleCases {
     private static final String TOPIC = "production.payments.settlement_instructions.reconciliation.deadletter.v2";
     private static final String GROUP = "com.example.payments.SettlementReconciliationStreamsApplication";
-    private static final String CLIENT = "settlement-reconciliation-3f2b8c1e-7d4a-4b9e-a1c5-9e8d7f6a5b4c-StreamThread-12";
+    private static final String CLIENT =
+            "settlement-reconciliation-3f2b8c1e-7d4a-4b9e-a1c5-9e8d7f6a5b4c-StreamThread-12";
     private static final String PRINCIPAL = "CN=settlement.payments.production.example.com,OU=Infrastructure,O=Example";
     private static final String TIERED = " -c remote.storage.enable=true";
-
 
     ChoreCases(
             PageRules rules,

@@ -452,7 +452,12 @@ final class ConsoleIT {
     @Nested
     final class Chores extends ChoreCases {
         Chores() {
-            super(ConsoleIT.this.rules, ConsoleIT.this.console, ConsoleIT.this.applications, ConsoleIT.this::tidemark, check -> await().untilAsserted(check::run));
+            super(
+                    ConsoleIT.this.rules,
+                    ConsoleIT.this.console,
+                    ConsoleIT.this.applications,
+                    ConsoleIT.this::tidemark,
+                    check -> await().untilAsserted(check::run));
         }
     }
 

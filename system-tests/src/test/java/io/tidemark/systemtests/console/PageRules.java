@@ -33,7 +33,9 @@ record PageRules(Chromium chromium, Browser browser) {
                 .as("control, bidirectional or invisible characters in %s", page)
                 .doesNotContainPattern("[\\p{Cc}\\p{Cf}&&[^\\n]]");
         assertThat(otherOrigins()).as("other hosts in %s", page).isEmpty();
-        assertThat(new LayoutRules(browser).faults()).as("the layout of %s", page).isEmpty();
+        assertThat(new LayoutRules(browser).faults())
+                .as("the layout of %s", page)
+                .isEmpty();
     }
 
     /** By the names that Chromium gives to a screen reader. */

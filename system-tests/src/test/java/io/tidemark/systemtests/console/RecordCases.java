@@ -52,7 +52,8 @@ abstract class RecordCases extends ConsoleCases {
         List<ProducerRecord<byte[], byte[]>> letters = new ArrayList<>();
         for (int id = 0; id < 60; id++) {
             byte[] value = id == 59 ? TestRegistry.prefixed(schema, (byte) 2) : shipment(schema, id, "carrier", "DHL");
-            ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>(LETTERS, 0, anHourAgo(), new byte[] {-1, (byte) id}, value);
+            ProducerRecord<byte[], byte[]> letter =
+                    new ProducerRecord<>(LETTERS, 0, anHourAgo(), new byte[] {-1, (byte) id}, value);
             letter.headers().add("trace", new byte[] {-2, '\r', '\n'}).add("trace", null);
             letter.headers().add("__dlq.errors.topic", SOURCE.getBytes(UTF_8));
             letters.add(letter);
@@ -118,11 +119,14 @@ abstract class RecordCases extends ConsoleCases {
         browser.follow("Show the dry run");
         apply();
 
-        assertThat(stored(topic)).extracting(ConsumerRecord::value).containsExactly(shipment(schema, 5, MARKUP, MARKUP));
+        assertThat(stored(topic))
+                .extracting(ConsumerRecord::value)
+                .containsExactly(shipment(schema, 5, MARKUP, MARKUP));
         browser.click(".record summary");
         awaitText(".record-body", "\"%1$s\": \"%1$s\"".formatted(MARKUP));
         rules.check();
-        assertThat(export("csv")).contains(",\"value.labels.\"\"" + MARKUP + "\"\"\"\r\n", ",5,\"'" + MARKUP + "\"\r\n");
+        assertThat(export("csv"))
+                .contains(",\"value.labels.\"\"" + MARKUP + "\"\"\"\r\n", ",5,\"'" + MARKUP + "\"\r\n");
         assertThat(export("jsonl")).contains("\"valueDecoded\":{\"id\":5,").hasLineCount(1);
         browser.follow("Raw bytes of the Value");
         awaitText(".record-body pre.hex", "0000 00 00 00 00");
@@ -147,7 +151,9 @@ abstract class RecordCases extends ConsoleCases {
         List<ConsumerRecord<byte[], byte[]>> stored = stored("notes");
         assertThat(stored).extracting(ConsumerRecord::key).containsExactly(null, new byte[] {1, 2});
         assertThat(stored).extracting(ConsumerRecord::value).containsExactly("--grüße\nb".getBytes(UTF_8), null);
-        assertThat(stored.get(0).headers().lastHeader("a").value()).asString(UTF_8).isEqualTo("1");
+        assertThat(stored.get(0).headers().lastHeader("a").value())
+                .asString(UTF_8)
+                .isEqualTo("1");
     }
 
     // Fails if: a search that has ended does not notice that the registry is back
@@ -184,12 +190,17 @@ abstract class RecordCases extends ConsoleCases {
     }
 
     private String export(String type) {
-        return new PlainHttp(console.url()).get(attribute("#exports a[href$='" + type + "']", "href")).body();
+        return new PlainHttp(console.url())
+                .get(attribute("#exports a[href$='" + type + "']", "href"))
+                .body();
     }
 
     /** An address, without its "./". */
     private String attribute(String selector, String name) {
-        return browser.run("return document.querySelector(arguments[0]).getAttribute(arguments[1]).slice(2)", selector, name)
+        return browser.run(
+                        "return document.querySelector(arguments[0]).getAttribute(arguments[1]).slice(2)",
+                        selector,
+                        name)
                 .toString();
     }
 
@@ -204,8 +215,8 @@ abstract class RecordCases extends ConsoleCases {
     private List<ConsumerRecord<byte[], byte[]>> stored(String topic) {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         TopicPartition partition = new TopicPartition(topic, 0);
-        try (KafkaConsumer<byte[], byte[]> consumer =
-                new KafkaConsumer<>(applications.connection(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+                applications.connection(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             int count = consumer.endOffsets(List.of(partition)).get(partition).intValue();

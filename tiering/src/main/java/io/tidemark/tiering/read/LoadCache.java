@@ -243,7 +243,8 @@ final class LoadCache {
 
     private long pinEndNs(List<Load.Waiter> waiters) {
         long nowNs = clock.monotonicNs();
-        return nowNs + waiters.stream().mapToLong(each -> each.pinNs(nowNs)).max().orElse(PIN.toNanos());
+        return nowNs
+                + waiters.stream().mapToLong(each -> each.pinNs(nowNs)).max().orElse(PIN.toNanos());
     }
 
     private void forget(Load failed) {

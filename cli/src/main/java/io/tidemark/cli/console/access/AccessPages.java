@@ -36,8 +36,10 @@ public final class AccessPages {
         Admin admin = context.admin();
         Sampling sampling = context.sampling();
         this.watch = context.watch();
-        this.policies = sampling.onDemand(PERIOD, "the ACLs", unused -> admin.describeAcls().join());
-        this.users = sampling.onDemand(PERIOD, "the users", unused -> admin.describeUsers().join());
+        this.policies = sampling.onDemand(
+                PERIOD, "the ACLs", unused -> admin.describeAcls().join());
+        this.users = sampling.onDemand(
+                PERIOD, "the users", unused -> admin.describeUsers().join());
     }
 
     public static void addTo(Context context) {
@@ -65,7 +67,9 @@ public final class AccessPages {
 
     private Readers readersOf(AclPolicy policy, String topic) {
         Readers readers = lastReaders;
-        if (readers == null || !readers.policy().equals(policy) || !readers.topic().equals(topic)) {
+        if (readers == null
+                || !readers.policy().equals(policy)
+                || !readers.topic().equals(topic)) {
             readers = new Readers(policy, topic);
             lastReaders = readers;
         }

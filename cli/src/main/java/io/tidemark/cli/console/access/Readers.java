@@ -40,7 +40,8 @@ final class Readers {
                 .filter(each -> !named.contains(each.name()) && !policy.isExempt(each))
                 .findFirst()
                 .orElseThrow();
-        this.entries = policy.acls().stream().filter(this::isAboutReading).collect(Collectors.groupingBy(Acl::principal));
+        this.entries =
+                policy.acls().stream().filter(this::isAboutReading).collect(Collectors.groupingBy(Acl::principal));
     }
 
     /** Whether the entry alone would let a client read, if it allowed everybody. */

@@ -88,7 +88,12 @@ public final class Changes {
 
     /** @param isRepeated whether the command has asked for more than an earlier dry run showed */
     private record Form(
-            Link action, List<String> warnings, boolean needsName, String name, boolean isMistyped, boolean isRepeated) {
+            Link action,
+            List<String> warnings,
+            boolean needsName,
+            String name,
+            boolean isMistyped,
+            boolean isRepeated) {
         static Form of(Request request, Prompts prompts) {
             return new Form(
                     link(request.number("id", 0)),
@@ -101,7 +106,7 @@ public final class Changes {
     }
 
     /** How a command ended. Of a long output it keeps the start, and the end, which has the sum and the errors. */
-    private record Printed(int exitCode, List<String> lines) {
+    record Printed(int exitCode, List<String> lines) {
         static Printed of(int exitCode, List<String> all) {
             List<String> lines = new ArrayList<>(all);
             if (lines.size() > MAX_LINES) {

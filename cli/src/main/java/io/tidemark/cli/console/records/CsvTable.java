@@ -75,7 +75,10 @@ final class CsvTable {
         }
         cells.set(NOTE, note.isEmpty() ? "" : CsvCell.of(note));
         byte[] row = utf8(String.join(",", cells));
-        rows.write(ByteBuffer.allocate(2 * Integer.BYTES).putInt(cells.size()).putInt(row.length).flip());
+        rows.write(ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(cells.size())
+                .putInt(row.length)
+                .flip());
         rows.write(row);
     }
 
@@ -91,7 +94,9 @@ final class CsvTable {
     }
 
     private static String base64(ByteBuffer bytes) {
-        return StandardCharsets.US_ASCII.decode(Base64.getEncoder().encode(bytes.duplicate())).toString();
+        return StandardCharsets.US_ASCII
+                .decode(Base64.getEncoder().encode(bytes.duplicate()))
+                .toString();
     }
 
     /** Returns whether each field has a column. A name with other characters is quoted, so that a.b differs from b in a. */
@@ -99,7 +104,8 @@ final class CsvTable {
         boolean isComplete = true;
         for (Map.Entry<String, JsonElement> field : object.entrySet()) {
             String own = field.getKey();
-            String name = path + "." + (PLAIN_NAME.matcher(own).matches() ? own : Output.Json.text(new JsonPrimitive(own)));
+            String name =
+                    path + "." + (PLAIN_NAME.matcher(own).matches() ? own : Output.Json.text(new JsonPrimitive(own)));
             isComplete &= name.length() <= MAX_NAME_LENGTH && addField(name, field.getValue(), cells);
         }
         return isComplete;
@@ -122,9 +128,8 @@ final class CsvTable {
     }
 
     void writeTo(Spool file) throws IOException {
-        file.write(utf8(columns.keySet().stream()
-                .map(CsvCell::of)
-                .collect(Collectors.joining(",", BYTE_ORDER_MARK, "\r\n"))));
+        file.write(utf8(
+                columns.keySet().stream().map(CsvCell::of).collect(Collectors.joining(",", BYTE_ORDER_MARK, "\r\n"))));
         ByteBuffer all = rows.content();
         while (all.hasRemaining()) {
             int cells = all.getInt();

@@ -100,7 +100,8 @@ final class Export {
     private ByteBuffer write(String topicId, List<Stretch> stretches, String type) {
         try (Spool file = new Spool(maxBytes)) {
             switch (type) {
-                case JSON_LINES -> stretches.forEach(each -> read(topicId, each, match -> RecordJson.write(match, file)));
+                case JSON_LINES ->
+                    stretches.forEach(each -> read(topicId, each, match -> RecordJson.write(match, file)));
                 case CSV -> {
                     try (Spool rows = new Spool(maxBytes)) {
                         CsvTable table = new CsvTable(rows);
@@ -158,8 +159,8 @@ final class Export {
     private static void requireRoomFor(ConsumerRecord record) {
         if (Match.sizeOf(record.record()) > MAX_RECORD_BYTES) {
             throw refusal(
-                    "the record at offset " + record.offset() + " of partition " + record.partition().partition()
-                            + " has more than " + Units.bytes(MAX_RECORD_BYTES),
+                    "the record at offset " + record.offset() + " of partition "
+                            + record.partition().partition() + " has more than " + Units.bytes(MAX_RECORD_BYTES),
                     "download its value from its page, or use tidemark consume");
         }
     }

@@ -40,8 +40,18 @@ record Query(
 
     /** The fields of the form, which are also the parameters of the page. */
     static final List<String> FIELDS = List.of(
-            "topic", "partition", "from", "offset", "time", "key", "header", "text", "field", Decoders.KEYS,
-            Decoders.VALUES, "uncommitted");
+            "topic",
+            "partition",
+            "from",
+            "offset",
+            "time",
+            "key",
+            "header",
+            "text",
+            "field",
+            Decoders.KEYS,
+            Decoders.VALUES,
+            "uncommitted");
 
     /** The values of the field {@code from}. */
     enum From {

@@ -114,9 +114,8 @@ final class Reading {
         List<Window> windows = scan.windows();
         long recordsBefore = windows.stream().mapToLong(Window::records).sum();
         long bytesBefore = windows.stream().mapToLong(Window::bytes).sum();
-        List<Source.Part> parts = windows.stream()
-                .map(window -> window.part(selector))
-                .toList();
+        List<Source.Part> parts =
+                windows.stream().map(window -> window.part(selector)).toList();
         try {
             source.read(topicId, parts, isWanted).forEach(scan::skipTo);
         } catch (OffsetOutOfRangeException e) {

@@ -190,7 +190,9 @@ public final class RecordPages {
 
     /** Of the page that a search shows, or without a search's id, of all pages. */
     private Response export(Request request) {
-        Search.State page = request.flag(SEARCH) ? find(request).orElseThrow(RecordPages::notKept).ask() : null;
+        Search.State page = request.flag(SEARCH)
+                ? find(request).orElseThrow(RecordPages::notKept).ask()
+                : null;
         if (page != null && page.findings().matches().isEmpty()) {
             throw new CommandFailure(ExitCode.USAGE, "the page has no records now", "go back, and wait for the search");
         }

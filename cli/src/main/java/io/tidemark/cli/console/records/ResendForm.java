@@ -55,7 +55,8 @@ record ResendForm(
 
     static Change change(Request request, Sample<Metadata> metadata) {
         String topic = request.required("topic");
-        Optional<String> id = metadata.find().map(all -> all.topics().get(topic)).map(Metadata.Topic::topicId);
+        Optional<String> id =
+                metadata.find().map(all -> all.topics().get(topic)).map(Metadata.Topic::topicId);
         if (id.isPresent() && !id.get().equals(request.required("id"))) {
             throw Reading.recreated(topic);
         }

@@ -63,7 +63,11 @@ record Results(
         Exports page = exports("Export this page", link);
         boolean hasMore = !findings.isDone() || findings.nextPage() != null || request.flag(RecordPages.AFTER);
         return hasMore && state.query().from() != Query.From.TAIL
-                ? List.of(page, exports("Export all pages", link.without(RecordPages.SEARCH).without(RecordPages.AFTER)))
+                ? List.of(
+                        page,
+                        exports(
+                                "Export all pages",
+                                link.without(RecordPages.SEARCH).without(RecordPages.AFTER)))
                 : List.of(page);
     }
 

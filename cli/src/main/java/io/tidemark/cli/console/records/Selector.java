@@ -60,7 +60,8 @@ final class Selector {
         }
         Decoded key = decoders.keys().decode(record);
         boolean isKey = query.filter().matchesKey(record, key);
-        DecodedRecord decoded = new DecodedRecord(source, key, isKey ? decoders.values().decode(record) : NOT_NEEDED);
+        DecodedRecord decoded =
+                new DecodedRecord(source, key, isKey ? decoders.values().decode(record) : NOT_NEEDED);
         boolean isMatch = isKey && query.filter().matchesContent(decoded);
         String reason = reason(decoded);
         if (reason.isEmpty() && isKey && !isMatch && query.filter().findsNoFieldsIn(decoded)) {

@@ -111,7 +111,8 @@ public final class TopicPages {
         if (entries.value() == null && entries.failure() == null) {
             return Page.withoutData(Section.TOPICS, title, entries);
         }
-        SettingsForm form = SettingsForm.of(request, topic.configs(), entries.find().orElse(List.of()));
+        SettingsForm form =
+                SettingsForm.of(request, topic.configs(), entries.find().orElse(List.of()));
         return Page.of(Section.TOPICS, title, "topic-edit", form, metadata, entries);
     }
 

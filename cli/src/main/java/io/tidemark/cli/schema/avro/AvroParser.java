@@ -27,7 +27,8 @@ final class AvroParser {
         AvroParser parser = new AvroParser();
         // As the fields of one record, because Avro resolves all known types again after each document.
         JsonArray fields = new JsonArray();
-        for (SchemaText text : Stream.concat(references.stream(), Stream.of(schema)).toList()) {
+        for (SchemaText text :
+                Stream.concat(references.stream(), Stream.of(schema)).toList()) {
             JsonObject field = new JsonObject();
             field.addProperty("name", "schema" + fields.size());
             field.add("type", parser.reduced(StrictJson.parseSchema(text), false));

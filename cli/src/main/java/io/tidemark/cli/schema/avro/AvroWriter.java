@@ -153,7 +153,8 @@ final class AvroWriter {
         List<Schema> branches = Unions.candidates(union, value, !inDefault, walk);
         if (branches.isEmpty()) {
             // The one branch of an optional value gives the better message.
-            branches = union.getTypes().stream().filter(type -> !type.isNullable()).toList();
+            branches =
+                    union.getTypes().stream().filter(type -> !type.isNullable()).toList();
             if (branches.size() != 1) {
                 throw walk.expected(names(union.getTypes()), value);
             }

@@ -70,7 +70,8 @@ final class Times {
         } catch (DateTimeException e) {
             throw walk.expected("a " + type.getLogicalType().getName() + " such as " + toJson(type, 0, walk), value);
         } catch (ArithmeticException e) {
-            throw walk.refuse(value + " is more precise than a " + type.getLogicalType().getName());
+            throw walk.refuse(
+                    value + " is more precise than a " + type.getLogicalType().getName());
         }
     }
 

@@ -26,8 +26,7 @@ final class Unions {
     }
 
     /** @param logical false for a default, which is written in the underlying type */
-    static List<Schema> candidates(Schema union, JsonElement value, boolean logical, Walk walk)
-            throws SchemaException {
+    static List<Schema> candidates(Schema union, JsonElement value, boolean logical, Walk walk) throws SchemaException {
         walk.addSteps(6L * union.getTypes().size());
         List<Schema> found = new ArrayList<>();
         for (Schema branch : union.getTypes()) {

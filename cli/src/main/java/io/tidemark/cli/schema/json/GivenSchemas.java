@@ -31,7 +31,8 @@ final class GivenSchemas extends SchemaLoader {
     @Override
     public InputStreamSource getSchemaResource(AbsoluteIri iri) {
         String address = iri.toString();
-        int best = documents.stream().mapToInt(each -> match(each, address)).max().orElse(0);
+        int best =
+                documents.stream().mapToInt(each -> match(each, address)).max().orElse(0);
         List<String> texts = documents.stream()
                 .filter(each -> best > 0 && match(each, address) == best)
                 .map(each -> each.json().toString())

@@ -36,7 +36,8 @@ final class Meter {
     }
 
     /** The field that was checked last. */
-    @Nullable NodePath field() {
+    @Nullable
+    NodePath field() {
         return field;
     }
 
@@ -148,7 +149,11 @@ final class Meter {
             add(ownSteps + (compares ? deepWeight(node) : weight(node)));
             if (context.isUnevaluatedItemsPresent() || context.isUnevaluatedPropertiesPresent()) {
                 // The library then compares the paths of all earlier results for this field.
-                add(depth * context.getAnnotations().asMap().getOrDefault(location, List.of()).size());
+                add(depth
+                        * context.getAnnotations()
+                                .asMap()
+                                .getOrDefault(location, List.of())
+                                .size());
             }
             if (getKeyword().equals("uniqueItems")) {
                 addHashing(node);

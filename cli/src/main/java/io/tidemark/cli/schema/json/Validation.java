@@ -42,9 +42,11 @@ final class Validation {
     Validation(Document root, List<Document> references) throws SchemaException {
         String draft = draftOf(root, Drafts.DEFAULT);
         try {
-            // The library ignores a keyword of the wrong type, such as "required": "id". This registry reads only its own copies of the drafts.
+            // The library ignores a keyword of the wrong type, such as "required": "id". This registry reads only its
+            // own copies of the drafts.
             SchemaRegistry standards = registry(draft, SchemaLoader.getDefault(), false);
-            for (Document document : Stream.concat(references.stream(), Stream.of(root)).toList()) {
+            for (Document document :
+                    Stream.concat(references.stream(), Stream.of(root)).toList()) {
                 String id = drafts.named(draftOf(document, draft)).getId();
                 validate(standards.getSchema(SchemaLocation.of(id)), document.json());
             }
@@ -80,18 +82,21 @@ final class Validation {
     }
 
     private void validate(Schema against, JsonElement value) throws SchemaException {
-        ExecutionContext context = new ExecutionContext(against.createExecutionContext().getExecutionConfig()) {
-            @Override
-            public void addError(com.networknt.schema.Error error) {
-                meter.add(STEPS_PER_ERROR);
-                super.addError(error);
-            }
-        };
+        ExecutionContext context =
+                new ExecutionContext(against.createExecutionContext().getExecutionConfig()) {
+                    @Override
+                    public void addError(com.networknt.schema.Error error) {
+                        meter.add(STEPS_PER_ERROR);
+                        super.addError(error);
+                    }
+                };
         against.validate(context, tree(value, new Walk()));
         // Of the alternatives that failed, the one that got furthest is most likely the one that was meant.
-        var deepest = context.getErrors().stream().max(Comparator.comparingInt(error -> fieldOf(error).size()));
+        var deepest = context.getErrors().stream()
+                .max(Comparator.comparingInt(error -> fieldOf(error).size()));
         if (deepest.isPresent()) {
-            throw SchemaException.at(Walk.pathOf(fieldOf(deepest.get())), deepest.get().getMessage());
+            throw SchemaException.at(
+                    Walk.pathOf(fieldOf(deepest.get())), deepest.get().getMessage());
         }
     }
 
@@ -132,7 +137,8 @@ final class Validation {
             return node;
         }
         if (Scalars.isNumber(value)) {
-            // Jackson's numbers are equal only if their classes are, so each value gets the class that its parser would choose.
+            // Jackson's numbers are equal only if their classes are, so each value gets the class that its parser would
+            // choose.
             BigDecimal number = Scalars.decimal(value.getAsString(), walk);
             BigInteger whole = number.toBigInteger();
             if (new BigDecimal(whole).compareTo(number) != 0) {

@@ -61,7 +61,9 @@ final class BuiltIns {
     private BuiltIns() {}
 
     static boolean has(String path) {
-        return STANDARD.containsKey(path) || CONFLUENT.containsKey(path) || GOOGLE_TYPES.matcher(path).matches();
+        return STANDARD.containsKey(path)
+                || CONFLUENT.containsKey(path)
+                || GOOGLE_TYPES.matcher(path).matches();
     }
 
     /** A file of google/protobuf. No reference replaces it, so the well-known types have the fields that their JSON needs. */

@@ -84,7 +84,8 @@ final class Linker {
                 .toList();
         for (FieldDescriptorProto field : fields) {
             declare(name, field.getName());
-            SchemaSize.checkName(Math.max(field.getTypeName().length(), field.getJsonName().length()));
+            SchemaSize.checkName(
+                    Math.max(field.getTypeName().length(), field.getJsonName().length()));
             if (field.getNumber() > MAX_FIELD_NUMBER) {
                 throw new SchemaException("the number of " + name + "." + field.getName() + " is too large");
             }

@@ -52,7 +52,9 @@ public final class ProtoFile {
         SchemaSize.check(bytes.length, 0);
         List<FileDescriptorProto> set;
         try {
-            set = DiscardUnknownFieldsParser.wrap(FileDescriptorSet.parser()).parseFrom(bytes).getFileList();
+            set = DiscardUnknownFieldsParser.wrap(FileDescriptorSet.parser())
+                    .parseFrom(bytes)
+                    .getFileList();
         } catch (InvalidProtocolBufferException e) {
             throw new SchemaException("not a descriptor set: " + e.getMessage());
         }
@@ -109,7 +111,8 @@ public final class ProtoFile {
     public List<Integer> indexesOf(String name) throws SchemaException {
         Descriptor message = find(name);
         if (!message.getFile().equals(files.get(0))) {
-            throw new SchemaException(name + " belongs to another file, " + message.getFile().getName());
+            throw new SchemaException(
+                    name + " belongs to another file, " + message.getFile().getName());
         }
         Deque<Integer> indexes = new ArrayDeque<>();
         for (Descriptor type = message; type != null; type = type.getContainingType()) {
@@ -123,8 +126,9 @@ public final class ProtoFile {
         if (exact != null) {
             return exact;
         }
-        List<String> matches =
-                messageNames().stream().filter(full -> full.endsWith("." + name)).toList();
+        List<String> matches = messageNames().stream()
+                .filter(full -> full.endsWith("." + name))
+                .toList();
         if (matches.size() != 1) {
             throw new SchemaException(
                     matches.isEmpty()

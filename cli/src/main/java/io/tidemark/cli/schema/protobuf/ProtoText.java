@@ -2,9 +2,8 @@ package io.tidemark.cli.schema.protobuf;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -80,9 +79,11 @@ final class ProtoText {
         List<EnumDescriptorProto> enums = new ArrayList<>();
         for (TypeElement type : types) {
             if (type instanceof EnumElement source) {
-                EnumDescriptorProto.Builder built = EnumDescriptorProto.newBuilder().setName(source.getName());
+                EnumDescriptorProto.Builder built =
+                        EnumDescriptorProto.newBuilder().setName(source.getName());
                 source.getConstants()
-                        .forEach(each -> built.addValueBuilder().setName(each.getName()).setNumber(each.getTag()));
+                        .forEach(each ->
+                                built.addValueBuilder().setName(each.getName()).setNumber(each.getTag()));
                 enums.add(built.build());
             }
         }
@@ -102,7 +103,8 @@ final class ProtoText {
                 .setName(source.getName())
                 .addAllNestedType(messages(source.getNestedTypes()))
                 .addAllEnumType(enums(source.getNestedTypes()));
-        flag(source.getOptions(), "map_entry").ifPresent(on -> message.getOptionsBuilder().setMapEntry(on));
+        flag(source.getOptions(), "map_entry")
+                .ifPresent(on -> message.getOptionsBuilder().setMapEntry(on));
         for (OneOfElement oneof : source.getOneOfs()) {
             int index = message.getOneofDeclCount();
             message.addOneofDeclBuilder().setName(oneof.getName());
@@ -122,9 +124,11 @@ final class ProtoText {
             entry.getOptionsBuilder().setMapEntry(true);
             add(entry, "key", 1, map.group(1));
             add(entry, "value", 2, map.group(2));
-            field = add(message, source.getName(), source.getTag(), entry.getName()).setLabel(Label.LABEL_REPEATED);
+            field = add(message, source.getName(), source.getTag(), entry.getName())
+                    .setLabel(Label.LABEL_REPEATED);
         } else {
-            field = add(message, source.getName(), source.getTag(), source.getType()).setLabel(label(source.getLabel()));
+            field = add(message, source.getName(), source.getTag(), source.getType())
+                    .setLabel(label(source.getLabel()));
         }
         if (isProto3 && source.getLabel() == Field.Label.OPTIONAL) {
             field.setProto3Optional(true).setOneofIndex(message.getOneofDeclCount());
@@ -133,7 +137,8 @@ final class ProtoText {
         if (source.getJsonName() != null) {
             field.setJsonName(source.getJsonName());
         }
-        flag(source.getOptions(), "packed").ifPresent(on -> field.getOptionsBuilder().setPacked(on));
+        flag(source.getOptions(), "packed")
+                .ifPresent(on -> field.getOptionsBuilder().setPacked(on));
         return field;
     }
 
@@ -141,14 +146,16 @@ final class ProtoText {
         DescriptorProto.Builder group = message.addNestedTypeBuilder().setName(source.getName());
         source.getFields().forEach(field -> addField(group, field));
         return add(message, source.getName().toLowerCase(Locale.ROOT), source.getTag(), source.getName())
-                .setType(Type.TYPE_GROUP)
+                .setType(FieldDescriptorProto.Type.TYPE_GROUP)
                 .setLabel(label(source.getLabel()));
     }
 
-    private static FieldDescriptorProto.Builder add(DescriptorProto.Builder message, String name, int number, String type) {
-        FieldDescriptorProto.Builder field = message.addFieldBuilder().setName(name).setNumber(number);
+    private static FieldDescriptorProto.Builder add(
+            DescriptorProto.Builder message, String name, int number, String type) {
+        FieldDescriptorProto.Builder field =
+                message.addFieldBuilder().setName(name).setNumber(number);
         return SCALAR.matcher(type).matches()
-                ? field.setType(Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)))
+                ? field.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)))
                 : field.setTypeName(type);
     }
 

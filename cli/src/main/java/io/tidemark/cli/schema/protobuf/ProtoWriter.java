@@ -54,7 +54,8 @@ final class ProtoWriter {
     private ByteString message(Descriptor type, JsonElement value) throws IOException, SchemaException {
         walk.addSteps(STEPS_PER_MESSAGE + 8L * type.getFields().size());
         WellKnown form = WellKnown.of(type);
-        Map<String, JsonElement> rest = new LinkedHashMap<>(form.toFields(value, walk).asMap());
+        Map<String, JsonElement> rest =
+                new LinkedHashMap<>(form.toFields(value, walk).asMap());
         if (form == WellKnown.ANY) {
             return rest.isEmpty() ? ByteString.EMPTY : any(type, rest);
         }
@@ -229,7 +230,10 @@ final class ProtoWriter {
             symbol = type.findValueByNumber(0);
         }
         if (symbol == null) {
-            throw walk.expected("a value of " + type.getFullName() + ", such as " + type.getValues().get(0), value);
+            throw walk.expected(
+                    "a value of " + type.getFullName() + ", such as "
+                            + type.getValues().get(0),
+                    value);
         }
         return symbol;
     }

@@ -97,7 +97,9 @@ enum WellKnown {
             case TIMESTAMP, DURATION -> timeText(fields);
             case FIELD_MASK -> maskText(fields, walk);
             case WRAPPER, STRUCT, LIST, VALUE ->
-                fields.isEmpty() ? JsonNull.INSTANCE : fields.asMap().values().iterator().next();
+                fields.isEmpty()
+                        ? JsonNull.INSTANCE
+                        : fields.asMap().values().iterator().next();
         };
     }
 
@@ -164,7 +166,8 @@ enum WellKnown {
         FieldMask mask = paths.build();
         walk.addSteps(20L * mask.getSerializedSize());
         String text = FieldMaskUtil.toJsonString(mask);
-        boolean isExact = CAMEL_CASE_PATHS.matcher(text).matches() && FieldMaskUtil.fromJsonString(text).equals(mask);
+        boolean isExact = CAMEL_CASE_PATHS.matcher(text).matches()
+                && FieldMaskUtil.fromJsonString(text).equals(mask);
         return isExact ? new JsonPrimitive(text) : fields;
     }
 

@@ -155,6 +155,8 @@ final class AccessViewsTest {
     @ParameterizedTest
     @ValueSource(strings = {"acls", "users", "readers"})
     void shouldNameTheMissingRightInsteadOfAnEmptyList(String template) {
-        assertThat(text(template, null)).contains("needs DESCRIBE on the cluster").doesNotContain("There are no");
+        assertThat(text(template, null))
+                .contains("needs DESCRIBE on the cluster")
+                .doesNotContain("There are no");
     }
 }

@@ -106,7 +106,9 @@ final class InvocationTest {
 
     @Test
     void shouldKeepAValueOfSeveralLinesReadable() {
-        assertThat(Invocation.of("produce").option("--value", "{\n \"id\": 7\n}").line())
+        assertThat(Invocation.of("produce")
+                        .option("--value", "{\n \"id\": 7\n}")
+                        .line())
                 .isEqualTo("tidemark produce $'--value={\\n \"id\": 7\\n}'");
     }
 

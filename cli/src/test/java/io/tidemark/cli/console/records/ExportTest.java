@@ -34,7 +34,10 @@ final class ExportTest {
     static List<Long> offsets(Response file) {
         return text(file)
                 .lines()
-                .map(line -> JsonParser.parseString(line).getAsJsonObject().get("offset").getAsLong())
+                .map(line -> JsonParser.parseString(line)
+                        .getAsJsonObject()
+                        .get("offset")
+                        .getAsLong())
                 .toList();
     }
 
@@ -54,7 +57,12 @@ final class ExportTest {
 
         assertThat(rows.get(0).getFields().subList(3, 9))
                 .containsExactly(
-                        "1970-01-01T00:00:00Z", "AAE=", "base64", value, "text", "[{\"key\":\"trace\",\"value\":null}]");
+                        "1970-01-01T00:00:00Z",
+                        "AAE=",
+                        "base64",
+                        value,
+                        "text",
+                        "[{\"key\":\"trace\",\"value\":null}]");
         assertThat(rows.get(1).getFields().subList(4, 8)).containsExactly("", "text", "", "null");
         assertThat(text(export("", Export.JSON_LINES))).contains(new JsonPrimitive(value).toString());
     }
@@ -73,7 +81,9 @@ final class ExportTest {
 
     @Test
     void shouldGiveEachFieldAColumnWhoseNameIsNoFormula() {
-        topic.partition(0).add(0, "=key", "{\"=1+1\":\"=2+2\",\"a\":{\"b\":-1.50}}").add(1, null, "{\"a.b\":[2]}");
+        topic.partition(0)
+                .add(0, "=key", "{\"=1+1\":\"=2+2\",\"a\":{\"b\":-1.50}}")
+                .add(1, null, "{\"a.b\":[2]}");
 
         List<NamedCsvRecord> rows = csv();
 

@@ -33,9 +33,7 @@ final class FilterTest {
     }
 
     private static List<String> matching(Function<String, Predicate<LogRecord>> filter, String... texts) {
-        return Stream.of(texts)
-                .filter(text -> filter.apply(text).test(RECORD))
-                .toList();
+        return Stream.of(texts).filter(text -> filter.apply(text).test(RECORD)).toList();
     }
 
     @Test
@@ -70,9 +68,7 @@ final class FilterTest {
             String shown = Content.of(Preview.of(MemoryTopic.bytes(key), 128)).summary();
 
             assertThat(shown).isNotEqualTo(key);
-            assertThat(filter(shown, "", "").test(record(key, null)))
-                    .as(shown)
-                    .isTrue();
+            assertThat(filter(shown, "", "").test(record(key, null))).as(shown).isTrue();
             assertThat(filter(shown, "", "").test(record("{\"id\":1,\"name\":\"ab\"}", null)))
                     .isFalse();
             assertThat(filter(shown, "", "").test(record(null, null))).isFalse();

@@ -41,8 +41,14 @@ final class RecordPagesTest {
 
     private void addRoutes(boolean allowsChanges) {
         Metadata metadata = new Metadata("cluster", 1, 1, 1, new TreeMap<>(), topics);
-        new RecordPages(topic::open, Serdes.none(), allowsChanges,
-                        () -> Sample.of("the topics", metadata, 0), clock, Runnable::run, Duration.ZERO)
+        new RecordPages(
+                        topic::open,
+                        Serdes.none(),
+                        allowsChanges,
+                        () -> Sample.of("the topics", metadata, 0),
+                        clock,
+                        Runnable::run,
+                        Duration.ZERO)
                 .addTo(routes);
     }
 
@@ -213,8 +219,10 @@ final class RecordPagesTest {
         String page = link(second, "JSON lines");
         String all = link(second.substring(second.indexOf("Export all pages")), "JSON lines");
 
-        assertThat(ExportTest.offsets((Response) serve(Request.Method.GET, page))).containsExactly(1L, 0L);
-        assertThat(ExportTest.offsets((Response) serve(Request.Method.GET, all))).hasSize(Query.MAX_MATCHES + 2);
+        assertThat(ExportTest.offsets((Response) serve(Request.Method.GET, page)))
+                .containsExactly(1L, 0L);
+        assertThat(ExportTest.offsets((Response) serve(Request.Method.GET, all)))
+                .hasSize(Query.MAX_MATCHES + 2);
         topic.partition(0).records.remove(1L);
         assertThatThrownBy(() -> serve(Request.Method.GET, page)).hasMessageContaining("have been removed");
         topic.id = "second";
@@ -234,7 +242,8 @@ final class RecordPagesTest {
 
         String empty = search("records?topic=orders&partition=1");
 
-        assertThat(link(search("records?topic=orders&partition=0"), "Send again")).contains("source=jobs");
+        assertThat(link(search("records?topic=orders&partition=0"), "Send again"))
+                .contains("source=jobs");
         assertThat(link(empty, "Send again")).contains("tombstone=on").doesNotContain("jobs");
         assertThat(link(empty, "Open the original")).isEqualTo("./records?topic=jobs&partition=2&from=record&offset=7");
     }

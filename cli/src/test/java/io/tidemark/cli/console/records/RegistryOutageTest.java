@@ -78,7 +78,11 @@ final class RegistryOutageTest {
         LogRecord probe = Decoders.probe(new LogRecord(0, 0, large, large, List.of(new Header("id", large))));
 
         assertThat(shown.format()).hasSizeLessThan(1_000);
-        assertThat(List.of(shown.preview().head(), probe.key(), probe.value(), probe.headers().get(0).value()))
+        assertThat(List.of(
+                        shown.preview().head(),
+                        probe.key(),
+                        probe.value(),
+                        probe.headers().get(0).value()))
                 .allMatch(bytes -> bytes.array().length <= 32);
     }
 }

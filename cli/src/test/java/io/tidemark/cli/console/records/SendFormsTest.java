@@ -44,7 +44,8 @@ final class SendFormsTest {
     @Test
     void shouldTellATombstoneFromAnEmptyValue() {
         assertThat(form().command(posted("key=&value=")).options()).containsExactly("--value=");
-        assertThat(form().command(posted("key=7&key-as=int64&value=hidden&value-as=null")).options())
+        assertThat(form().command(posted("key=7&key-as=int64&value=hidden&value-as=null"))
+                        .options())
                 .containsExactly("--key=7", "--key-format=int64", "--tombstone");
     }
 
@@ -61,7 +62,8 @@ final class SendFormsTest {
             assertThat(form.command(posted(fields + "file")).options())
                     .containsExactly("--value=1", "--value-schema=" + schema);
             for (String format : List.of("subject", "file", schema.toString())) {
-                assertThatThrownBy(() -> form().command(posted(fields + format))).hasMessageContaining("no format");
+                assertThatThrownBy(() -> form().command(posted(fields + format)))
+                        .hasMessageContaining("no format");
             }
         }
     }

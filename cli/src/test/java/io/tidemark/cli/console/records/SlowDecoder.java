@@ -28,7 +28,9 @@ final class SlowDecoder implements Decoder {
     @Override
     public Decoded decode(LogRecord record) {
         if (!isReady(record)) {
-            assertThat(topic.isInTurn).as("other searches wait for the registry").isFalse();
+            assertThat(topic.isInTurn)
+                    .as("other searches wait for the registry")
+                    .isFalse();
             known.add(record.key());
         }
         return isDown
