@@ -470,7 +470,8 @@ final class ConsoleIT {
                     ConsoleIT.this.applications,
                     ConsoleIT.this::tidemark,
                     check -> await().untilAsserted(check::run),
-                    registry);
+                    registry,
+                    System.currentTimeMillis());
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.registry.TestRegistry;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,6 +31,7 @@ abstract class RecordCases extends ConsoleCases {
     private static final String MARKUP = "=1+1<img src=x onerror=alert(1)>{{title}}";
 
     private final TestRegistry registry;
+    private final long anHourAgoMs;
 
     RecordCases(
             PageRules rules,
@@ -39,9 +39,11 @@ abstract class RecordCases extends ConsoleCases {
             Applications applications,
             Function<String[], String> commands,
             Consumer<Runnable> eventually,
-            TestRegistry registry) {
+            TestRegistry registry,
+            long nowMs) {
         super(rules, console, applications, commands, eventually);
         this.registry = registry;
+        this.anHourAgoMs = nowMs - Duration.ofHours(1).toMillis();
     }
 
     // Fails if: Filter ignores the field; a copy is encoded again, or keeps its timestamp; Apply runs twice
@@ -53,7 +55,7 @@ abstract class RecordCases extends ConsoleCases {
         for (int id = 0; id < 60; id++) {
             byte[] value = id == 59 ? TestRegistry.prefixed(schema, (byte) 2) : shipment(schema, id, "carrier", "DHL");
             ProducerRecord<byte[], byte[]> letter =
-                    new ProducerRecord<>(LETTERS, 0, anHourAgo(), new byte[] {-1, (byte) id}, value);
+                    new ProducerRecord<>(LETTERS, 0, anHourAgoMs, new byte[] {-1, (byte) id}, value);
             letter.headers().add("trace", new byte[] {-2, '\r', '\n'}).add("trace", null);
             letter.headers().add("__dlq.errors.topic", SOURCE.getBytes(UTF_8));
             letters.add(letter);
@@ -84,7 +86,7 @@ abstract class RecordCases extends ConsoleCases {
             assertThat(copy.key()).isEqualTo(letter.key());
             assertThat(copy.value()).isEqualTo(letter.value());
             assertThat(copy.headers()).containsExactlyElementsOf(letter.headers());
-            assertThat(copy.timestamp()).isGreaterThan(anHourAgo());
+            assertThat(copy.timestamp()).isGreaterThan(anHourAgoMs);
         });
     }
 
@@ -183,10 +185,6 @@ abstract class RecordCases extends ConsoleCases {
     private static byte[] shipment(int schema, int id, String name, String text) {
         String payload = "%c\2%c%s%c%s\0".formatted(2 * id, 2 * name.length(), name, 2 * text.length(), text);
         return TestRegistry.prefixed(schema, payload.getBytes(UTF_8));
-    }
-
-    private static long anHourAgo() {
-        return Instant.now().minus(Duration.ofHours(1)).toEpochMilli();
     }
 
     private String export(String type) {
