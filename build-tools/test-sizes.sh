@@ -115,7 +115,7 @@ further_tests() {
 
 verify_further() { maven verify -Pno-static-checks,further -Denforcer.skip=true -Dmdep.analyze.skip=true "$@" | time_stages; }
 
-logged_playbooks() { run_stage playbooks ensemble_playbooks >"$playbooks_log" 2>&1 9<&-; }
+logged_playbooks() { mkdir -p "$root/target" && run_stage playbooks ensemble_playbooks >"$playbooks_log" 2>&1 9<&-; }
 
 # report_playbooks STATUS: prints their output, and returns STATUS.
 report_playbooks() {
