@@ -139,9 +139,10 @@ final class BrokerCommandsIT {
         expect(4, restart + " --exec", ask);
         assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a host");
         String controller = expect(0, "cluster controller show -o name");
-        assertThat(expect(0, restart + " --controller-last --dry-run --exec", ask))
-                .hasLineCount(3)
-                .endsWith(controller);
+        Result dryRun = run(restart + " --controller-last --dry-run --exec", ask);
+        assertThat(dryRun.status()).as("%s", dryRun).isZero();
+        assertThat(dryRun.out()).hasLineCount(3).endsWith(controller);
+        assertThat(dryRun.err()).isEqualTo("warning: These brokers will be restarted in this order.\n");
         assertThat(directory.resolve("restart-1")).doesNotExist();
 
         var failing = CompletableFuture.supplyAsync(() -> expect(1, restart + " -y --exec", "test {id} = 1 && " + ask));
