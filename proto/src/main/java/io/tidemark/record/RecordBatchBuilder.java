@@ -229,7 +229,9 @@ public final class RecordBatchBuilder {
         long size = nullableBytes(key) + nullableBytes(value) + Varint.intBytes(headers.size());
         for (int i = 0; i < headers.size(); i++) {
             Header header = headers.get(i);
-            size += withLength(Utf8.sizeBytes(header.key())) + nullableBytes(header.value());
+            ByteBuffer storedKey = StoredHeaders.keyOf(headers, i);
+            long keyBytes = storedKey == null ? Utf8.sizeBytes(header.key()) : storedKey.remaining();
+            size += withLength(keyBytes) + nullableBytes(header.value());
         }
         return size;
     }
@@ -245,9 +247,14 @@ public final class RecordBatchBuilder {
         Varint.writeInt(out, headers.size());
         for (int i = 0; i < headers.size(); i++) {
             Header header = headers.get(i);
-            byte[] headerKey = header.key().getBytes(StandardCharsets.UTF_8);
-            Varint.writeInt(out, headerKey.length);
-            out.put(headerKey);
+            ByteBuffer storedKey = StoredHeaders.keyOf(headers, i);
+            if (storedKey == null) {
+                byte[] headerKey = header.key().getBytes(StandardCharsets.UTF_8);
+                Varint.writeInt(out, headerKey.length);
+                out.put(headerKey);
+            } else {
+                putNullable(out, storedKey);
+            }
             putNullable(out, header.value());
         }
     }

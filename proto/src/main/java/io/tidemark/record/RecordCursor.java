@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -326,11 +328,17 @@ final class RecordCursor implements AutoCloseable {
             return List.of();
         }
         List<Header> headers = new ArrayList<>(Math.min(left, TRUSTED_HEADER_COUNT));
+        Map<Integer, ByteBuffer> storedKeys = null;
         for (; left > 0; left--) {
             ByteBuffer key = input.take(headerKeyBytes());
-            headers.add(new Header(StandardCharsets.UTF_8.decode(key).toString(), takeField("header value")));
+            String text = StandardCharsets.UTF_8.decode(key).toString();
+            if (text.indexOf('\ufffd') >= 0) {
+                storedKeys = storedKeys == null ? new TreeMap<>() : storedKeys;
+                storedKeys.put(headers.size(), key.rewind());
+            }
+            headers.add(new Header(text, takeField("header value")));
         }
-        return Collections.unmodifiableList(headers);
+        return storedKeys == null ? Collections.unmodifiableList(headers) : new StoredHeaders(headers, storedKeys);
     }
 
     @Override

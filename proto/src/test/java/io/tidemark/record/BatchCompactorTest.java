@@ -159,4 +159,20 @@ final class BatchCompactorTest {
                 .extracting(LogRecord::timestampMs)
                 .containsExactly(5_000L);
     }
+
+    @Test
+    void shouldKeepTheBytesOfHeaderNamesThatAreNotUtf8() {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1 << 10, 1 << 10);
+        List<Header> headers = List.of(new Header("\ufffd", null), new Header("ü", bytes("v")), new Header("x", null));
+        builder.tryAppend(1, bytes("key"), bytes("value"), headers);
+        ByteBuffer stored = builder.build(new ProducerStamp(7, (short) 3, 40));
+        // The last name, which only the length of its null value follows.
+        stored.put(stored.limit() - 2, (byte) 0xff);
+        RecordBatch source = RecordBatch.at(stored, 0);
+        source.updateCrc();
+        List<LogRecord> kept = source.select((key, offset) -> true);
+
+        assertThat(kept.get(0).headers()).extracting(Header::key).containsExactly("\ufffd", "ü", "\ufffd");
+        assertThat(BatchCompactor.retain(source, kept, OptionalLong.empty())).isEqualTo(stored);
+    }
 }

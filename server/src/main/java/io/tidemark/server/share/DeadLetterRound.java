@@ -108,7 +108,8 @@ final class DeadLetterRound {
         if (!wantsBelow(record.offset() + 1)) {
             return;
         }
-        if (new DeadLetter(record.offset(), record.key(), record.value(), record.headers()).heapBytes()
+        // A copy, since the letter's header keys are encoded again, and can be longer than the stored ones.
+        if (new DeadLetter(record.offset(), record.key(), record.value(), List.copyOf(record.headers())).heapBytes()
                 > MAX_RECORD_BYTES) {
             add(omitted(next(), TOO_LARGE));
             return;
