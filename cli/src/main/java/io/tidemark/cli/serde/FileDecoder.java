@@ -4,7 +4,6 @@ import io.tidemark.cli.schema.Schema;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes by a schema file, with or without a registry's prefix. */
@@ -76,11 +75,20 @@ final class FileDecoder extends PartDecoder {
     /** The indexes count in the writer's file, whose messages may be in another order. */
     private Schema named(Frame frame) throws SchemaException {
         Types.Choice choice = choice();
-        List<Integer> indexes = frame.readIndexes();
-        if (!format.equals(Serdes.PREFIXED) && !indexes.equals(file.types().indexesOf(choice))) {
-            throw new SchemaException("its prefix names another message than " + message + "; " + part.option("format")
-                    + " prefixed overrides that");
+        if (format.equals(Serdes.PREFIXED)) {
+            frame.readIndexes();
+        } else if (!namesOnly(frame, choice.framed())) {
+            throw new SchemaException("its prefix may name another message than " + message + "; "
+                    + part.option("format") + " prefixed overrides that");
         }
         return choice.framed();
+    }
+
+    private boolean namesOnly(Frame frame, Schema type) {
+        try {
+            return file.types().of(frame).name().equals(type.name());
+        } catch (SchemaException e) {
+            return false;
+        }
     }
 }

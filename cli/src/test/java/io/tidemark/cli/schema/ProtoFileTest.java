@@ -111,7 +111,8 @@ final class ProtoFileTest {
         assertThat(file.message(List.of(1, 1)).name()).isEqualTo("p.B.In");
         assertThat(file.message(List.of(1, 0)).name()).isEqualTo("p.B.In");
         assertThat(decode(file.message("B"), "0a00")).isEqualTo("{'m':{'':0}}");
-        assertThatThrownBy(() -> file.message(List.of(0, 1))).hasMessageContaining("no message");
+        assertThat(file.message(List.of(0, 1)).name()).isEqualTo("p.A.In");
+        assertThatThrownBy(() -> file.message(List.of(0, 2))).hasMessageContaining("no message");
         assertThatThrownBy(() -> file.message("In")).hasMessageContaining("several");
     }
 
@@ -154,5 +155,49 @@ final class ProtoFileTest {
         assertThatThrownBy(() -> protoFile("/*\n*/ message M {\noptional int32 a 1; }"))
                 .hasMessageStartingWith("a.proto, line 3,");
         assertThatThrownBy(() -> protoFile("edition = '2023';")).hasMessageContaining("edition");
+    }
+
+    /** MAP is a map field, and ENTRY its type as a descriptor has it. A question mark is a refusal. */
+    @ParameterizedTest
+    @CsvSource({
+        "A B MAP, AB??, 01",
+        "A MAP B, ABB?, 01",
+        "MAP A B, A?B?, 0?",
+        "MAP MAP A B, A??B, 0?",
+        "ENTRY A B, A?B?, ?2",
+        "ENTRY ENTRY A B, ABAB, 23"
+    })
+    void shouldNotTakeANestedMessageForItsSibling(String members, String read, String written) throws SchemaException {
+        ProtoFile file = withMembers(members.split(" ", -1));
+
+        for (int i = 0; i < read.length(); i++) {
+            List<Integer> indexes = List.of(0, i);
+            if (read.charAt(i) == '?') {
+                assertThatThrownBy(() -> file.message(indexes)).isInstanceOf(SchemaException.class);
+            } else {
+                assertThat(file.message(indexes).name()).isEqualTo("M." + read.charAt(i));
+            }
+        }
+        for (int i = 0; i < written.length(); i++) {
+            String name = List.of("A", "B").get(i);
+            if (written.charAt(i) == '?') {
+                assertThatThrownBy(() -> file.indexesOf(name)).hasMessageContaining("M.A or M.B");
+            } else {
+                assertThat(file.indexesOf(name)).containsExactly(0, written.charAt(i) - '0');
+            }
+        }
+    }
+
+    private static ProtoFile withMembers(String... members) throws SchemaException {
+        StringBuilder text = new StringBuilder("syntax='proto3'; message M {");
+        for (int i = 0; i < members.length; i++) {
+            String member = switch (members[i]) {
+                case "MAP" -> "map<bool,bool> m#=#;";
+                case "ENTRY" -> "message M#Entry { option map_entry=true; bool key=1; bool value=2; }";
+                default -> "message " + members[i] + " {}";
+            };
+            text.append(member.replace("#", Integer.toString(i + 1)));
+        }
+        return protoFile(text + "}");
     }
 }

@@ -84,4 +84,18 @@ final class SchemaFileTest {
         assertThatThrownBy(() -> open(file("sub/up.json", "{\"$ref\":\"../leaf.json\"}")))
                 .hasMessageContaining("--schema-path");
     }
+
+    @Test
+    void shouldReadAmbiguousIndexesOnlyIfThePrefixIsOverridden() throws Exception {
+        String schema = file("m.proto", """
+                syntax = "proto3";
+                message M { map<bool, bool> m = 1; message A { int32 a = 1; } message B { int32 b = 1; } }""");
+        Serdes named = open(schema, "--value-message=B");
+        String ambiguous = "0000000001 040002 0801";
+
+        assertThat(decode(open(schema).values("auto"), ambiguous)).contains("M.A or M.B");
+        assertThat(decode(named.values("auto"), ambiguous)).contains("prefixed overrides");
+        assertThat(decode(named.values("prefixed"), ambiguous)).isEqualTo("{\"b\":1}");
+        assertThat(decode(named.values("auto"), "0000000001 040004 0801")).isEqualTo("{\"b\":1}");
+    }
 }

@@ -16,9 +16,7 @@ import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.cli.schema.Walk;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,20 +90,7 @@ public final class ProtoFile {
 
     /** @param indexes of Confluent's wire format: the position in the file, then among nested messages. Empty means the first message. */
     public Schema message(List<Integer> indexes) throws SchemaException {
-        List<Descriptor> level = files.get(0).getMessageTypes();
-        Descriptor found = null;
-        for (int index : indexes.isEmpty() ? List.of(0) : indexes) {
-            if (index >= 0 && index < level.size() && isMapEntry(level.get(index))) {
-                // No record is a map entry, so its writer did not count them.
-                level = level.stream().filter(type -> !isMapEntry(type)).toList();
-            }
-            if (index < 0 || index >= level.size()) {
-                throw new SchemaException("the schema has no message with the indexes " + indexes);
-            }
-            found = level.get(index);
-            level = found.getNestedTypes();
-        }
-        return new MessageSchema(requireNonNull(found), types);
+        return new MessageSchema(MessageIndexes.resolve(files.get(0), indexes.isEmpty() ? List.of(0) : indexes), types);
     }
 
     public List<Integer> indexesOf(String name) throws SchemaException {
@@ -114,11 +99,7 @@ public final class ProtoFile {
             throw new SchemaException(
                     name + " belongs to another file, " + message.getFile().getName());
         }
-        Deque<Integer> indexes = new ArrayDeque<>();
-        for (Descriptor type = message; type != null; type = type.getContainingType()) {
-            indexes.addFirst(type.getIndex());
-        }
-        return List.copyOf(indexes);
+        return MessageIndexes.of(message);
     }
 
     private Descriptor find(String name) throws SchemaException {

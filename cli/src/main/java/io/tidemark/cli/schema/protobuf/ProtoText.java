@@ -24,16 +24,23 @@ import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.text.internal.Base64Text;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a schema's text into a descriptor whose type names are not resolved yet. */
 final class ProtoText {
+    /** Ends the name of the type that a {@code map<...>} field implies. protoc's names for these have no underscore. */
+    static final String IMPLIED_ENTRY = "_MapEntry";
+
     private static final Pattern MAP = Pattern.compile("map<([^,]+), *(.+)>");
     private static final Pattern SCALAR = Pattern.compile("double|float|bool|string|bytes|([su]?int|s?fixed)(32|64)");
     private static final Pattern PLACE = Pattern.compile("^Syntax error in [^:]*:(\\d+):(\\d+)");
@@ -47,13 +54,24 @@ final class ProtoText {
     static FileDescriptorProto parse(SchemaText schema, SchemaSize size) throws SchemaException {
         // No .proto file with a statement is Base64, which has neither semicolons nor braces.
         Optional<byte[]> binary = Base64Text.decode(schema.text().strip());
+        FileDescriptorProto.Builder file = binary.isPresent()
+                ? descriptor(schema, binary.get()).toBuilder()
+                : file(syntaxTree(schema, ProtoSource.checked(schema, size)));
+        return file.setName(schema.name()).build();
+    }
+
+    private static FileDescriptorProto descriptor(SchemaText schema, byte[] bytes) throws SchemaException {
         try {
-            FileDescriptorProto.Builder file = binary.isPresent()
-                    ? DiscardUnknownFieldsParser.wrap(FileDescriptorProto.parser()).parseFrom(binary.get()).toBuilder()
-                    : file(ProtoParser.Companion.parse(Location.get("file"), ProtoSource.checked(schema, size)));
-            return file.setName(schema.name()).build();
+            return DiscardUnknownFieldsParser.wrap(FileDescriptorProto.parser()).parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
             throw ProtoSource.error(schema, "line 1: neither a .proto file nor a descriptor in Base64");
+        }
+    }
+
+    /** Wire has no exception of its own for bad text, so nothing but its call may stand in the try block. */
+    private static ProtoFileElement syntaxTree(SchemaText schema, String text) throws SchemaException {
+        try {
+            return ProtoParser.Companion.parse(Location.get("file"), text);
         } catch (RuntimeException e) {
             throw ProtoSource.error(
                     schema, PLACE.matcher(String.valueOf(e.getMessage())).replaceFirst("line $1, column $2"));
@@ -98,7 +116,6 @@ final class ProtoText {
     }
 
     private DescriptorProto message(MessageElement source) {
-        // Confluent's indexes count the messages that the text declares, so those that maps and groups imply come last.
         DescriptorProto.Builder message = DescriptorProto.newBuilder()
                 .setName(source.getName())
                 .addAllNestedType(messages(source.getNestedTypes()))
@@ -113,14 +130,34 @@ final class ProtoText {
         }
         source.getFields().forEach(field -> addField(message, field));
         source.getGroups().forEach(group -> addGroup(message, group));
-        return message.build();
+        List<DescriptorProto> nested = inDeclaredOrder(message.getNestedTypeList(), source);
+        return message.clearNestedType().addAllNestedType(nested).build();
+    }
+
+    /** As protoc orders them, since {@link MessageIndexes} depend on it. */
+    private static List<DescriptorProto> inDeclaredOrder(List<DescriptorProto> nested, MessageElement source) {
+        Map<String, Location> places = new HashMap<>();
+        source.getNestedTypes().forEach(type -> places.put(type.getName(), type.getLocation()));
+        Stream.concat(
+                        source.getFields().stream(),
+                        source.getOneOfs().stream().flatMap(each -> each.getFields().stream()))
+                .forEach(field -> places.put(field.getName() + IMPLIED_ENTRY, field.getLocation()));
+        Stream.concat(
+                        source.getGroups().stream(),
+                        source.getOneOfs().stream().flatMap(each -> each.getGroups().stream()))
+                .forEach(group -> places.put(group.getName(), group.getLocation()));
+        return nested.stream()
+                .sorted(Comparator.comparing(
+                        type -> Objects.requireNonNull(places.get(type.getName())),
+                        Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn)))
+                .toList();
     }
 
     private FieldDescriptorProto.Builder addField(DescriptorProto.Builder message, FieldElement source) {
         Matcher map = MAP.matcher(source.getType());
         FieldDescriptorProto.Builder field;
         if (map.matches()) {
-            DescriptorProto.Builder entry = message.addNestedTypeBuilder().setName(source.getName() + "_MapEntry");
+            DescriptorProto.Builder entry = message.addNestedTypeBuilder().setName(source.getName() + IMPLIED_ENTRY);
             entry.getOptionsBuilder().setMapEntry(true);
             add(entry, "key", 1, map.group(1));
             add(entry, "value", 2, map.group(2));
