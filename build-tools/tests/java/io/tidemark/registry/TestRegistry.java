@@ -74,6 +74,11 @@ public final class TestRegistry implements AutoCloseable {
         return add(subject, schema(Map.of("schemaType", quoted(type), "schema", quoted(text), "references", array)));
     }
 
+    /** For responses that {@link #register} cannot give. The text stands unchecked among the members of the response's object. */
+    public int registerVerbatim(String subject, String members) {
+        return add(subject, members);
+    }
+
     public UUID guid(int id) {
         return UUID.nameUUIDFromBytes(prefixed(id));
     }

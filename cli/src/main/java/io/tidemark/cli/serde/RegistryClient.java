@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.tidemark.cli.schema.Limits;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.SchemaSize;
 import io.tidemark.cli.schema.SchemaText;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegistryClient {
     static final String LATEST = "latest";
+
+    /** A schema comes as a JSON string, in which escapes and UTF-8 take more bytes than it has characters. */
+    static final int MAX_RESPONSE_BYTES = 3 * Limits.MAX_SCHEMA_BYTES;
 
     private static final Duration REFERENCES_TIMEOUT = Duration.ofSeconds(30);
 
@@ -146,12 +150,12 @@ final class RegistryClient {
             if (credentials != null) {
                 request.header("Authorization", credentials.header());
             }
-            response = http.send(request.build());
+            response = http.send(request.build(), MAX_RESPONSE_BYTES);
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
             throw failure(reason.startsWith("PKIX") ? "its certificate is not trusted; check --registry-ca" : reason);
         }
-        JsonObject body = object(response.body());
+        JsonObject body = object(response);
         if (response.status() == HttpURLConnection.HTTP_OK) {
             return body;
         } else if (String.valueOf(body.get("error_code")).matches("404\\d\\d")) {
@@ -172,12 +176,17 @@ final class RegistryClient {
         };
     }
 
-    /** Empty for any other text. */
-    private static JsonObject object(String body) {
+    /** Empty for other JSON, and for an error's page, whose status says more. */
+    private JsonObject object(IssuerClient.Response response) throws IOException {
         try {
-            return StrictJson.parse(body) instanceof JsonObject object ? object : new JsonObject();
+            return StrictJson.parse(response.body()) instanceof JsonObject object ? object : new JsonObject();
         } catch (SchemaException e) {
-            return new JsonObject();
+            if (response.status() != HttpURLConnection.HTTP_OK) {
+                return new JsonObject();
+            }
+            // Without the text that the parser quotes.
+            String problem = String.valueOf(e.getMessage()).split(" ?[(']", 2)[0];
+            throw failure("in the response, " + problem + "; check that this is a schema registry");
         }
     }
 

@@ -11,8 +11,8 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.tidemark.certificates.TestAuthority;
+import io.tidemark.cli.schema.Limits;
 import io.tidemark.cli.schema.SchemaException;
-import io.tidemark.client.tls.IssuerClient;
 import io.tidemark.record.Header;
 import io.tidemark.registry.TestRegistry;
 import io.tidemark.registry.TestRegistry.Reference;
@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -107,7 +108,7 @@ final class RegistryTest {
     void shouldGiveTheReasonAndGoOn() {
         registry.register("m", "PROTOBUF", Fixtures.MESSAGES);
         registry.register("loop", "AVRO", "\"L\"", new Reference("L", "loop", 1));
-        registry.register("huge", "AVRO", " ".repeat(IssuerClient.MAX_BYTES));
+        registry.register("huge", "AVRO", " ".repeat(RegistryClient.MAX_RESPONSE_BYTES));
         Decoder values = open(address).values("auto");
 
         assertThat(decode(values, "0000000002")).contains("indexes");
@@ -191,5 +192,42 @@ final class RegistryTest {
         HttpsServer server = HttpsServer.create();
         server.setHttpsConfigurator(new HttpsConfigurator(context));
         return server;
+    }
+
+    @Test
+    void shouldReadASchemaNearTheLimitThatEscapesMakeLarger() {
+        registry.register("large", "AVRO", Fixtures.ORDER + "\n".repeat(Limits.MAX_SCHEMA_BYTES - 100));
+
+        assertThat(decode(open(address).values("auto"), "0000000002 02")).isEqualTo("{\"id\":1}");
+    }
+
+    @Test
+    void shouldSayWhereAResponseIsNotJsonWithoutQuotingIt() {
+        registry.registerVerbatim("broken", "\"schema\":hunter2");
+
+        assertThat(decode(open(address).values("auto"), "0000000002 02"))
+                .contains("column", "not valid JSON", "isTransient=true")
+                .doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "domainRules, [{}], true",
+        "encodingRules, [{}], true",
+        "domainRules, [], false",
+        "migrationRules, [{}], false"
+    })
+    void shouldNotEncodeWithoutTheRulesThatWritersMustApply(String kind, String rules, boolean isRefused)
+            throws Exception {
+        registry.registerVerbatim("ruled", "\"schema\":\"\\\"int\\\"\",\"ruleSet\":{\"" + kind + "\":" + rules + "}");
+
+        for (String option : List.of("--value-subject=ruled", "--value-schema-id=2")) {
+            if (isRefused) {
+                assertThatThrownBy(() -> encode("1", address, option)).hasMessageContaining("has rules");
+            } else {
+                assertThat(encode("1", address, option)).isEqualTo("000000000202");
+            }
+        }
+        assertThat(decode(open(address).values("auto"), "0000000002 02")).isEqualTo("1");
     }
 }

@@ -34,7 +34,7 @@ public final class IssuerClient {
     /** For a whole exchange, however slowly the bytes come. */
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Of a response's body. */
+    /** Of a response's body, unless the caller gives another limit. */
     public static final int MAX_BYTES = 1 << 20;
 
     private final Optional<SSLContext> tls;
@@ -74,11 +74,16 @@ public final class IssuerClient {
 
     /** Waits for the response. The message of a failure is a clause that quotes nothing of the request. */
     public Response send(HttpRequest request) throws IOException {
+        return send(request, MAX_BYTES);
+    }
+
+    /** The same with another limit for the response's body. */
+    public Response send(HttpRequest request, int maxBytes) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         CompletableFuture<HttpResponse<Void>> exchange = http().sendAsync(
                         request,
                         HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                                piece -> piece.ifPresent(bytes -> append(body, bytes))));
+                                piece -> piece.ifPresent(bytes -> append(body, bytes, maxBytes))));
         try {
             int status = exchange.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).statusCode();
             return new Response(status, body.toString(StandardCharsets.UTF_8));
@@ -95,9 +100,9 @@ public final class IssuerClient {
         }
     }
 
-    private static void append(ByteArrayOutputStream body, byte[] bytes) {
-        if (body.size() + bytes.length > MAX_BYTES) {
-            String why = "the response is larger than " + MAX_BYTES + " bytes";
+    private static void append(ByteArrayOutputStream body, byte[] bytes, int maxBytes) {
+        if (body.size() + bytes.length > maxBytes) {
+            String why = "the response is larger than " + maxBytes + " bytes";
             throw new UncheckedIOException(why, new IOException(why));
         }
         body.writeBytes(bytes);
