@@ -6,6 +6,7 @@ import io.tidemark.cli.serde.FieldFilter;
 import io.tidemark.cli.serde.Part;
 import io.tidemark.cli.serde.SchemaOptions;
 import io.tidemark.cli.serde.Serdes;
+import io.tidemark.cli.serde.TextFilter;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.consumer.ConsumerRecord;
@@ -43,7 +44,7 @@ final class DecodeOptions {
             names = "--grep",
             paramLabel = "TEXT",
             description =
-                    "print only records that have TEXT in the key, the value or a header, after decoding; default: all")
+                    "print only records that have TEXT, in any case, in the decoded key or value or a header's value; default: all")
     private @Nullable String text;
 
     @Option(
@@ -96,7 +97,8 @@ final class DecodeOptions {
         }
         try {
             return new RecordFilter(
-                    text, conditions.stream().map(FieldFilter::parse).toList());
+                    text == null || text.isEmpty() ? null : new TextFilter(text),
+                    conditions.stream().map(FieldFilter::parse).toList());
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, "--where: " + e.getMessage());
         }

@@ -3,19 +3,20 @@ package io.tidemark.cli.records;
 import io.tidemark.cli.serde.DecodedRecord;
 import io.tidemark.cli.serde.FieldFilter;
 import io.tidemark.cli.serde.Part;
+import io.tidemark.cli.serde.TextFilter;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code --grep} and {@code --where}: all of them must match. */
-record RecordFilter(@Nullable String text, List<FieldFilter> fields) {
+record RecordFilter(@Nullable TextFilter text, List<FieldFilter> fields) {
     boolean matches(DecodedRecord record) {
         for (FieldFilter field : fields) {
             if (!field.matches(record)) {
                 return false;
             }
         }
-        return text == null || record.contains(text);
+        return text == null || text.matches(record);
     }
 
     /** Whether the record could match once the registry responds. */

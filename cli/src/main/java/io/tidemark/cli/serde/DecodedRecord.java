@@ -3,17 +3,32 @@ package io.tidemark.cli.serde;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.schema.Limits;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.StrictJson;
 import io.tidemark.cli.support.Output;
 import io.tidemark.client.consumer.ConsumerRecord;
 import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A record with what became of its key and value. */
-public record DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
+/** A record with what became of its key and value. Not thread-safe. */
+public final class DecodedRecord {
+    private final ConsumerRecord source;
+    private final Decoded key;
+    private final Decoded value;
+
+    /** The parts without a schema that have been tried as JSON, so that several conditions cost one parse. */
+    private @Nullable Map<Part, Optional<JsonElement>> parsed;
+
+    public DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
+        this.source = source;
+        this.key = key;
+        this.value = value;
+    }
+
     public static DecodedRecord of(ConsumerRecord source, Decoder keys, Decoder values) {
         return new DecodedRecord(source, keys.decode(source.record()), values.decode(source.record()));
     }
@@ -21,6 +36,18 @@ public record DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
     /** Without decoding. */
     public static DecodedRecord raw(ConsumerRecord source) {
         return of(source, Decoder.NONE, Decoder.NONE);
+    }
+
+    public ConsumerRecord source() {
+        return source;
+    }
+
+    public Decoded key() {
+        return key;
+    }
+
+    public Decoded value() {
+        return value;
     }
 
     public Decoded get(Part part) {
@@ -32,11 +59,18 @@ public record DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
         if (get(part) instanceof Decoded.Value decoded) {
             return decoded.json();
         }
+        if (parsed == null) {
+            parsed = new EnumMap<>(Part.class);
+        }
+        return parsed.computeIfAbsent(part, this::parse).orElse(null);
+    }
+
+    private Optional<JsonElement> parse(Part part) {
         String text = isTooLarge(part) ? null : text(part);
         try {
-            return text == null ? null : StrictJson.parse(text);
+            return text == null ? Optional.empty() : Optional.of(StrictJson.parse(text));
         } catch (SchemaException e) {
-            return null;
+            return Optional.empty();
         }
     }
 
@@ -56,27 +90,6 @@ public record DecodedRecord(ConsumerRecord source, Decoded key, Decoded value) {
         return get(part) instanceof Decoded.Value decoded
                 ? Output.Json.text(decoded.json())
                 : utf8(part.of(source.record()));
-    }
-
-    /** Whether the key, the value or a header has this text. In a decoded string it is found without JSON's escapes too. */
-    public boolean contains(String wanted) {
-        for (Part part : Part.values()) {
-            String text = text(part);
-            if (has(text, wanted) || (get(part) instanceof Decoded.Value && has(text, escaped(wanted)))) {
-                return true;
-            }
-        }
-        return source.record().headers().stream()
-                .anyMatch(header -> has(header.key(), wanted) || has(utf8(header.value()), wanted));
-    }
-
-    private static String escaped(String text) {
-        String quoted = Output.Json.text(new JsonPrimitive(text));
-        return quoted.substring(1, quoted.length() - 1);
-    }
-
-    private static boolean has(@Nullable String text, String wanted) {
-        return text != null && text.contains(wanted);
     }
 
     private static @Nullable String utf8(@Nullable ByteBuffer bytes) {

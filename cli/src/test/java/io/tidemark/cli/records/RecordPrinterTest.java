@@ -84,4 +84,13 @@ final class RecordPrinterTest {
     void shouldRefuseOptions(String options, String problem) {
         assertThatThrownBy(() -> print(false, options)).hasMessageContaining(problem);
     }
+
+    @Test
+    void shouldFindTextAsTheConsoleDoes() throws IOException {
+        assertThat(print(false, "--grep köln -f %o", "KÖLN", "Bonn", "\"K\\u00f6ln\""))
+                .isEqualTo("02");
+        assertThat(print(false, "--grep C:\\new -f %o", "C:\\new", "\"C:\\\\new\"", "C:new"))
+                .isEqualTo("01");
+        assertThat(print(false, "--grep= -f %o", "a", "")).isEqualTo("01");
+    }
 }

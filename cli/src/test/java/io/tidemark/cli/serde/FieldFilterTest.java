@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonElement;
 import io.tidemark.cli.schema.Limits;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.model.TopicPartition;
@@ -74,5 +75,13 @@ final class FieldFilterTest {
     @ValueSource(strings = {"", "id", "=1", "a..b=1", "a[x]=1", "a<>1", "a=>1", "a=~b"})
     void shouldRefuse(String filter) {
         assertThatThrownBy(() -> FieldFilter.parse(filter)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void shouldParseARecordOnceForAllConditions() {
+        JsonElement first = RECORD.json(Part.VALUE);
+
+        assertThat(RECORD.json(Part.KEY)).isNull();
+        assertThat(RECORD.json(Part.VALUE)).isNotNull().isSameAs(first);
     }
 }

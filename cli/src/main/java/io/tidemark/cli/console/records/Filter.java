@@ -3,6 +3,7 @@ package io.tidemark.cli.console.records;
 import io.tidemark.cli.serde.Decoded;
 import io.tidemark.cli.serde.DecodedRecord;
 import io.tidemark.cli.serde.FieldFilter;
+import io.tidemark.cli.serde.TextFilter;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.record.Header;
@@ -24,21 +25,18 @@ final class Filter {
     /** With 0x, or as a page shows bytes. */
     private static final Pattern HEX = Pattern.compile("0x(?:\\p{XDigit}{2})++|\\p{XDigit}{2}(?: \\p{XDigit}{2})*+");
 
-    /** Characters that JSON's encoders do not escape, and whose cases {@link Substring} knows. */
-    private static final Pattern PLAIN = Pattern.compile("[\\w .,:-]++");
-
     private static final int MAX_JSON_BYTES = 4 * Query.MAX_FIELD_LENGTH;
 
     // Each is null if there is no such condition.
     private final @Nullable Predicate<@Nullable ByteBuffer> isKey;
     private final @Nullable Predicate<Header> isHeader;
-    private final @Nullable Predicate<@Nullable ByteBuffer> hasText;
+    private final @Nullable TextFilter text;
     private final @Nullable FieldFilter field;
 
     private Filter(String key, String header, String text, String field) {
         this.isKey = key.isEmpty() ? null : equalTo(key);
         this.isHeader = header.isEmpty() ? null : header(header);
-        this.hasText = text.isEmpty() ? null : containing(text);
+        this.text = text.isEmpty() ? null : new TextFilter(text);
         this.field = field.isBlank() ? null : field(field);
     }
 
@@ -87,28 +85,8 @@ final class Filter {
                 : JsonLines.of(StandardCharsets.UTF_8.decode(bytes.duplicate()).toString(), false);
     }
 
-    private static Predicate<@Nullable ByteBuffer> containing(String text) {
-        Substring exact = new Substring(text);
-        if (PLAIN.matcher(text).matches()) {
-            return exact::isIn;
-        }
-        DecodedSubstring decoded = new DecodedSubstring(text);
-        return bytes -> exact.isIn(bytes) || decoded.isIn(bytes);
-    }
-
-    private static boolean contains(DecodedRecord decoded, Predicate<@Nullable ByteBuffer> part) {
-        LogRecord record = decoded.source().record();
-        for (Header header : record.headers()) {
-            if (part.test(header.value())) {
-                return true;
-            }
-        }
-        return part.test(Shown.bytes(record.key(), decoded.key()))
-                || part.test(Shown.bytes(record.value(), decoded.value()));
-    }
-
     boolean matchesAll() {
-        return isKey == null && isHeader == null && hasText == null && field == null;
+        return isKey == null && isHeader == null && text == null && field == null;
     }
 
     boolean matchesHeaders(LogRecord record) {
@@ -119,11 +97,11 @@ final class Filter {
     boolean matchesKey(LogRecord record, Decoded key) {
         return isKey == null
                 || isKey.test(record.key())
-                || (key instanceof Decoded.Value && isKey.test(Shown.bytes(record.key(), key)));
+                || (key instanceof Decoded.Value && isKey.test(key.shown(record.key())));
     }
 
     boolean matchesContent(DecodedRecord record) {
-        return (hasText == null || contains(record, hasText)) && (field == null || field.matches(record));
+        return (text == null || text.matches(record)) && (field == null || field.matches(record));
     }
 
     /** Whether it looks for a field in bytes that have none that it can read. */

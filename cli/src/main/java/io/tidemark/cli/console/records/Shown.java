@@ -1,10 +1,7 @@
 package io.tidemark.cli.console.records;
 
-import com.google.gson.JsonElement;
 import io.tidemark.cli.serde.Decoded;
-import io.tidemark.cli.support.Output;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,19 +17,9 @@ record Shown(@Nullable Preview preview, int storedBytes, String format, String p
 
     static Shown of(@Nullable ByteBuffer stored, Decoded decoded, int maxBytes) {
         return new Shown(
-                Preview.of(bytes(stored, decoded), maxBytes),
+                Preview.of(decoded.shown(stored), maxBytes),
                 stored == null ? 0 : stored.remaining(),
                 decoded instanceof Decoded.Value value ? Preview.shortened(value.format(), MAX_FORMAT_LENGTH) : "",
                 decoded instanceof Decoded.Failed failed ? failed.reason() : "");
-    }
-
-    /** The whole of what is shown and searched. A decoded string, such as a UUID, has no quotation marks. */
-    static @Nullable ByteBuffer bytes(@Nullable ByteBuffer stored, Decoded decoded) {
-        if (!(decoded instanceof Decoded.Value value)) {
-            return stored;
-        }
-        JsonElement json = value.json();
-        String text = json.isJsonPrimitive() ? json.getAsString() : Output.Json.text(json);
-        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 }

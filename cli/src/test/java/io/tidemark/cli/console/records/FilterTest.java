@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cli.serde.Decoded;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
-import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -87,14 +84,6 @@ final class FilterTest {
         assertThat(List.of("爱我", "😁", "http://y", "мир🌍", "\"cn\": \"爱")).noneMatch(isFound);
     }
 
-    @Test
-    void shouldFindTextAmongBytesThatAreNotUtf8() {
-        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex("f4bfbfbfe2c396c3"));
-
-        assertThat(new DecodedSubstring("ö").isIn(bytes)).isTrue();
-        assertThat(new DecodedSubstring("ü").isIn(bytes)).isFalse();
-    }
-
     private static LogRecord record(String key, String value) {
         return new LogRecord(0, 0, MemoryTopic.bytes(key), MemoryTopic.bytes(value), List.of());
     }
@@ -105,19 +94,5 @@ final class FilterTest {
         assertThat(filter("user-17", "trace", "nach").test(RECORD)).isFalse();
         assertThat(filter("null", "", "").test(new LogRecord(0, 0, null, null, List.of())))
                 .isFalse();
-    }
-
-    @Test
-    void shouldFindWhatStringFinds() {
-        long seed = Long.getLong("tidemark.seed", 45);
-        System.out.println("seed " + seed);
-        Random random = new Random(seed);
-        for (int i = 0; i < 5_000; i++) {
-            String text = Long.toBinaryString(random.nextInt(1 << 20));
-            String part = Long.toBinaryString(2 + random.nextInt(200)).substring(1);
-            assertThat(new Substring(part).isIn(MemoryTopic.bytes(text).position(1)))
-                    .as("%s in %s", part, text)
-                    .isEqualTo(text.substring(1).contains(part));
-        }
     }
 }

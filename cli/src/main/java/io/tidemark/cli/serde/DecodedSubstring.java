@@ -1,4 +1,4 @@
-package io.tidemark.cli.console.records;
+package io.tidemark.cli.serde;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.tidemark.cli.console.records;
+package io.tidemark.cli.serde;
 
 /**
  * Symbols to find in a stream of them. It uses Knuth-Morris-Pratt, whose time is linear for any input: a search cannot be stopped inside
