@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.TemporaryFile;
 import io.tidemark.client.producer.ProducerRecord;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -9,8 +10,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,16 +65,9 @@ final class RecordInput {
         return failure.getMessage() + (failure instanceof LineReader.TooLongException ? advice : "");
     }
 
-    /**
-     * Checks every line, and returns the lines again. They are kept in a file that only this user can read and that has no name once
-     * it is open, because a pipe cannot be read twice and a file may change.
-     */
+    /** Checks every line, and returns the lines again from a copy, because a pipe cannot be read twice and a file may change. */
     InputStream checked(InputStream in, Consumer<String> warnings) throws IOException {
-        FileChannel file = FileChannel.open(
-                Files.createTempFile("tidemark-produce", ".tmp"),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+        FileChannel file = TemporaryFile.open("tidemark-produce");
         try {
             checkAll(in, new BufferedOutputStream(Channels.newOutputStream(file)), record -> {}, warnings);
             return Channels.newInputStream(file.position(0));

@@ -2,16 +2,15 @@ package io.tidemark.cli.console.records;
 
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.TemporaryFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 
 /**
- * A download on its way to a browser. That may take minutes, and there may be many at once. So the bytes wait in a temporary file, which
- * only its owner can read and which has no name any more once this is closed. Not thread-safe.
+ * A download on its way to a browser. That may take minutes, and there may be many at once. So the bytes wait in a temporary file.
+ * Not thread-safe.
  */
 final class Spool extends OutputStream {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -31,11 +30,7 @@ final class Spool extends OutputStream {
 
     Spool(long maxBytes) throws IOException {
         this.maxBytes = maxBytes;
-        this.file = FileChannel.open(
-                Files.createTempFile("tidemark-download", null),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+        this.file = TemporaryFile.open("tidemark-download");
     }
 
     static CommandFailure failure(IOException cause) {
