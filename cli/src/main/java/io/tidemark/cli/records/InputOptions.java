@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import io.tidemark.cli.schema.Limits;
 import io.tidemark.cli.serde.EncodeOptions;
 import io.tidemark.cli.serde.Part;
+import io.tidemark.cli.support.AttachedText;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.producer.ProducerRecord;

@@ -1,5 +1,6 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.support.AttachedText;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;

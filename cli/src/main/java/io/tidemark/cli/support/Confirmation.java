@@ -33,6 +33,7 @@ public final class Confirmation {
     @Option(
             names = "--confirm-name",
             paramLabel = "NAME",
+            preprocessor = AttachedText.class,
             description = "the name that the confirmation prompt asks for; default: prompt")
     private @Nullable String confirmedName;
 

@@ -35,14 +35,9 @@ record Prompts(List<Question> questions) {
         if (questions.isEmpty()) {
             return command;
         }
-        String name = name().orElse("");
-        if (name.startsWith("-")) {
-            // picocli refuses a value that looks like an option.
-            return command.flag("--yes");
-        }
         // --yes alone would stand for any name; beside an empty --confirm-name it stands for none.
         boolean needsYes = questions.stream().anyMatch(each -> each.name() == null);
-        return (needsYes ? command.flag("--yes") : command).option("--confirm-name", name);
+        return (needsYes ? command.flag("--yes") : command).option("--confirm-name", name().orElse(""));
     }
 
     List<String> lines() {

@@ -1,4 +1,4 @@
-package io.tidemark.cli.records;
+package io.tidemark.cli.support;
 
 import java.util.Map;
 import java.util.Stack;
@@ -6,7 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Takes what follows {@code =} as the option's text, even if it looks like another option. */
-final class AttachedText implements CommandLine.IParameterPreprocessor {
+public final class AttachedText implements CommandLine.IParameterPreprocessor {
     @Override
     public boolean preprocess(
             Stack<String> words, CommandSpec command, CommandLine.Model.ArgSpec option, Map<String, Object> info) {
