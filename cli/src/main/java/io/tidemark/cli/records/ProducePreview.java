@@ -16,9 +16,12 @@ final class ProducePreview {
     private static final int SHOWN_HEADERS = 20;
     private static final int SHOWN_CHARS = 200;
 
+    /** More than the shown characters can take in UTF-8. */
+    private static final int START_BYTES = 4 * SHOWN_CHARS;
+
     private final TargetTopic topic;
     private final List<PartEncoder> encoders;
-    private final JsonArray first = new JsonArray();
+    private final List<ProducerRecord> first = new ArrayList<>();
     private final List<String> details = new ArrayList<>();
     private long records;
     private long tombstones;
@@ -35,11 +38,7 @@ final class ProducePreview {
             return;
         }
         Integer partition = topic.partitionOf(record);
-        JsonObject json = new JsonObject();
-        json.addProperty("partition", partition);
-        json.addProperty("timestampMs", record.timestampMs());
-        RecordJson.addContent(json, record.key(), record.value(), record.headers());
-        first.add(json);
+        first.add(record);
         details.add("record " + records + ", to " + (partition == null ? "any partition" : "partition " + partition));
         details.add("  key: " + shown(record.key()));
         details.add("  value: " + shown(record.value()));
@@ -65,7 +64,9 @@ final class ProducePreview {
                 lines.add(each.part().word() + "s: " + each.format());
             }
         }
-        json.add("first", first);
+        if (out.isForPrograms()) {
+            json.add("first", firstAsJson());
+        }
         lines.addAll(details);
         if (records > SHOWN_RECORDS) {
             lines.add("and " + (records - SHOWN_RECORDS) + " more");
@@ -73,14 +74,28 @@ final class ProducePreview {
         out.lines(json, topic.name(), lines);
     }
 
+    /** With whole keys and values, which take several times their size. */
+    private JsonArray firstAsJson() {
+        JsonArray all = new JsonArray();
+        for (ProducerRecord record : first) {
+            JsonObject json = new JsonObject();
+            json.addProperty("partition", topic.partitionOf(record));
+            json.addProperty("timestampMs", record.timestampMs());
+            RecordJson.addContent(json, record.key(), record.value(), record.headers());
+            all.add(json);
+        }
+        return all;
+    }
+
     private static String shown(@Nullable ByteBuffer bytes) {
         if (bytes == null) {
             return "null";
         }
-        String text = cut(Bytes.text(bytes));
+        ByteBuffer start = bytes.slice(bytes.position(), Math.min(bytes.remaining(), START_BYTES));
+        String text = cut(Bytes.text(start));
         boolean isText =
                 Bytes.isUtf8(bytes) && text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t');
-        String hex = HexFormat.of().formatHex(Bytes.copy(bytes), 0, Math.min(SHOWN_CHARS, bytes.remaining()));
+        String hex = HexFormat.of().formatHex(Bytes.copy(start));
         return bytes.remaining()
                 + (bytes.remaining() == 1 ? " byte, " : " bytes, ")
                 + (isText ? "text " + text : "hex " + cut(hex));
