@@ -48,7 +48,10 @@ final class OperatorCommandsIT extends CommandsIT {
                         "transaction.state.log.replication.factor",
                         "2",
                         "max.partitions.per.broker",
-                        "40"));
+                        "40",
+                        // One case stalls broker 2. A hold-down after that would fail another's preferred election.
+                        "broker.unresponsive.timeout.ms",
+                        "0"));
     }
 
     @BeforeAll
