@@ -31,6 +31,7 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.Terminals;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.Endpoint;
@@ -119,6 +120,7 @@ public final class ConsoleCommand implements Callable<Integer> {
             options.put("--bootstrap", joined(bootstrap.now(watch)));
             return options;
         });
+        TopicLookup topics = new TopicLookup(cluster, "cannot check the topic");
         return new Context(
                 cluster,
                 bootstrap,
@@ -127,7 +129,13 @@ public final class ConsoleCommand implements Callable<Integer> {
                 watch,
                 routes,
                 commands,
-                new Changes(allowsChanges, commands, sampling.clock(), routes, sampling::refresh));
+                new Changes(
+                        allowsChanges,
+                        commands,
+                        name -> topics.find(admin, name).topicId(),
+                        sampling.clock(),
+                        routes,
+                        sampling::refresh));
     }
 
     private static String joined(List<Endpoint> brokers) {

@@ -2,6 +2,10 @@ package io.tidemark.cli.console.change;
 
 import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Section;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a form asks for.
@@ -10,5 +14,38 @@ import io.tidemark.cli.console.web.Section;
  * @param command one that has {@code --dry-run}, and that ends without waiting for long work
  * @param back the page of the form
  * @param then the page that shows the effect
+ * @param topics those that must still be the same topics when the change is applied
+ * @param turn held while the command or its dry run runs; null if it needs little memory
  */
-public record Change(Section section, String title, Invocation command, Link back, Link then) {}
+public record Change(
+        Section section,
+        String title,
+        Invocation command,
+        Link back,
+        Link then,
+        List<String> topics,
+        @Nullable Semaphore turn) {
+    public Change(Section section, String title, Invocation command, Link back, Link then) {
+        this(section, title, command, back, then, List.of(), null);
+    }
+
+    public Change withTopics(String... names) {
+        return new Change(section, title, command, back, then, List.of(names), turn);
+    }
+
+    public Change withTurn(Semaphore shared) {
+        return new Change(section, title, command, back, then, topics, shared);
+    }
+
+    <T> T inTurn(Supplier<T> work) {
+        if (turn == null) {
+            return work.get();
+        }
+        turn.acquireUninterruptibly();
+        try {
+            return work.get();
+        } finally {
+            turn.release();
+        }
+    }
+}

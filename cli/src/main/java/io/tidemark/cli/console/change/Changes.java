@@ -12,11 +12,14 @@ import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,7 @@ public final class Changes {
 
     private final boolean areAllowed;
     private final CommandRunner commands;
+    private final UnaryOperator<String> topicIds;
     private final Clock clock;
     private final Routes routes;
     private final Runnable onChange;
@@ -47,16 +51,37 @@ public final class Changes {
         private final Prompts prompts;
         private final Invocation confirmed;
         private final Printed dryRun;
+        private final Map<String, String> idsAtDryRun = new TreeMap<>();
         private final long atMs = clock.wallMs();
         private final AtomicBoolean isStarted = new AtomicBoolean();
         private volatile @Nullable Printed result;
 
         Proposal(Change change) {
             this.change = change;
-            CommandRunner.Result ended = commands.run(change.command().flag("--dry-run"));
+            CommandRunner.Result ended =
+                    change.inTurn(() -> commands.run(change.command().flag("--dry-run")));
             this.prompts = new Prompts(ended.questions());
             this.confirmed = prompts.answer(change.command());
             this.dryRun = Printed.of(ended.exitCode(), prompts.omitFrom(ended.lines()));
+            if (ended.isOk()) {
+                change.topics().forEach(topic -> idsAtDryRun.put(topic, topicIds.apply(topic)));
+            }
+        }
+
+        CommandRunner.Result run() {
+            try {
+                idsAtDryRun.forEach(this::requireSame);
+            } catch (CommandFailure e) {
+                return CommandRunner.Result.failed(e.exitCode(), "nothing was changed: " + e.getMessage());
+            }
+            return commands.run(confirmed);
+        }
+
+        private void requireSame(String topic, String id) {
+            if (!id.equals(topicIds.apply(topic))) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED, "topic " + topic + " was deleted and created again since the dry run");
+            }
         }
 
         boolean isOpen() {
@@ -128,10 +153,20 @@ public final class Changes {
         }
     }
 
-    /** @param onChange run after each command that may have changed something */
-    public Changes(boolean areAllowed, CommandRunner commands, Clock clock, Routes routes, Runnable onChange) {
+    /**
+     * @param topicIds asks the cluster for a topic's id, or throws a {@link CommandFailure}
+     * @param onChange run after each command that may have changed something
+     */
+    public Changes(
+            boolean areAllowed,
+            CommandRunner commands,
+            UnaryOperator<String> topicIds,
+            Clock clock,
+            Routes routes,
+            Runnable onChange) {
         this.areAllowed = areAllowed;
         this.commands = commands;
+        this.topicIds = topicIds;
         this.clock = clock;
         this.routes = routes;
         this.onChange = onChange;
@@ -189,7 +224,7 @@ public final class Changes {
             return page.with("mistyped", "on");
         }
         if (proposal.isOpen() && !proposal.isStarted.getAndSet(true)) {
-            CommandRunner.Result ended = commands.run(proposal.confirmed);
+            CommandRunner.Result ended = proposal.change.inTurn(proposal::run);
             proposal.result = Printed.of(ended.exitCode(), ended.lines());
             onChange.run();
             if (ended.exitCode() == ExitCode.REFUSED && !proposal.prompts.cover(new Prompts(ended.questions()))) {

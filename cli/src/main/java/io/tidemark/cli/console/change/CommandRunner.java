@@ -18,6 +18,10 @@ public final class CommandRunner {
 
     /** How a command ended, what it printed, and what it wanted confirmed. */
     public record Result(int exitCode, String out, String err, List<Confirmation.Question> questions) {
+        static Result failed(int exitCode, String message) {
+            return new Result(exitCode, "", message, List.of());
+        }
+
         public boolean isOk() {
             return exitCode == ExitCode.OK;
         }
@@ -39,9 +43,17 @@ public final class CommandRunner {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine root = commandLines.create(invocation.command().get(0));
-        int exitCode = root.setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(connected(invocation).words().toArray(String[]::new));
+        int exitCode;
+        try {
+            exitCode = root.setOut(new PrintWriter(out))
+                    .setErr(new PrintWriter(err))
+                    .execute(connected(invocation).words().toArray(String[]::new));
+        } catch (OutOfMemoryError e) {
+            // One large array could not be allocated. The page must still show that the command has ended.
+            return Result.failed(
+                    ExitCode.FAILED,
+                    "the command ran out of memory; start the console with a larger heap, such as TIDEMARK_HEAP_OPTS=-Xmx1g");
+        }
         return new Result(
                 exitCode, out.toString(), err.toString(), Confirmation.questionsOf(commandOf(root, invocation)));
     }

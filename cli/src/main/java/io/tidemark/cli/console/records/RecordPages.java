@@ -91,7 +91,7 @@ public final class RecordPages {
                         threads,
                         WAIT)
                 .addTo(context.routes());
-        new SendPages(context.changes(), new ProduceForm(schemas, serdes), context.watch()::metadata)
+        new SendPages(context.changes(), new ProduceForm(schemas, serdes), context.watch()::metadata, turn)
                 .addTo(context.routes());
     }
 

@@ -63,10 +63,11 @@ record ResendForm(
         String to = request.required("to").strip();
         String place = topic + "/" + request.number("partition", -1) + "/" + request.number("offset", -1);
         return new Change(
-                Section.RECORDS,
-                "Send a record again to " + to,
-                Invocation.of("produce").argument(to).option("--copy-from", place),
-                request.link(),
-                Section.records(to));
+                        Section.RECORDS,
+                        "Send a record again to " + to,
+                        Invocation.of("produce").argument(to).option("--copy-from", place),
+                        request.link(),
+                        Section.records(to))
+                .withTopics(topic, to);
     }
 }

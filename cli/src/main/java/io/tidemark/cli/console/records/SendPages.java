@@ -11,6 +11,7 @@ import io.tidemark.cli.console.web.Routes;
 import io.tidemark.cli.console.web.Section;
 import io.tidemark.client.net.Metadata;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -23,22 +24,27 @@ final class SendPages {
     private final Changes changes;
     private final ProduceForm form;
     private final Supplier<Sample<Metadata>> metadata;
+    private final Semaphore turn;
     private final AtomicLong lastDraft = new AtomicLong();
 
     /** What was typed, for the way back from a dry run. A value is too long for an address, and does not belong in a browser's history. */
     private final ConcurrentSkipListMap<Long, Request> drafts = new ConcurrentSkipListMap<>();
 
-    SendPages(Changes changes, ProduceForm form, Supplier<Sample<Metadata>> metadata) {
+    /** @param turn that of the {@link ConsumerSource}s, since sending again reads a whole batch too */
+    SendPages(Changes changes, ProduceForm form, Supplier<Sample<Metadata>> metadata, Semaphore turn) {
         this.changes = changes;
         this.form = form;
         this.metadata = metadata;
+        this.turn = turn;
     }
 
     void addTo(Routes routes) {
         routes.get(ProduceForm.PATH, this::showProduce);
         changes.offer(ProduceForm.PATH, this::produce);
         routes.get(ResendForm.PATH, this::showResend);
-        changes.offer(ResendForm.PATH, request -> ResendForm.change(request, metadata.get()));
+        changes.offer(
+                ResendForm.PATH,
+                request -> ResendForm.change(request, metadata.get()).withTurn(turn));
     }
 
     private Page showProduce(Request request) {
@@ -58,6 +64,7 @@ final class SendPages {
         drafts.put(id, request);
         drafts.headMap(id - MAX_DRAFTS, true).clear();
         Link back = Link.to(ProduceForm.PATH).with("topic", topic).with(DRAFT, id);
-        return new Change(Section.RECORDS, "Produce a record to " + topic, command, back, Section.records(topic));
+        return new Change(Section.RECORDS, "Produce a record to " + topic, command, back, Section.records(topic))
+                .withTopics(topic);
     }
 }

@@ -96,11 +96,12 @@ record SettingsForm(String name, List<Field> fields, FieldValue others, boolean 
             }
         }
         return new Change(
-                Section.TOPICS,
-                "Change the settings of topic " + name,
-                NewTopic.withSettings(command, request.text("others")),
-                back,
-                Section.topic(name));
+                        Section.TOPICS,
+                        "Change the settings of topic " + name,
+                        NewTopic.withSettings(command, request.text("others")),
+                        back,
+                        Section.topic(name))
+                .withTopics(name);
     }
 
     private static List<String> keys(Request request) {

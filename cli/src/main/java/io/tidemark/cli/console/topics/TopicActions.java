@@ -23,13 +23,14 @@ record TopicActions(String name, int leastTotal, FieldValue total) {
         Invocation command =
                 Invocation.of("topic", "add-partitions").argument(name).optionIfGiven("--total", request.text("total"));
         Link back = page.with("total", request.text("total")).at("grow");
-        return new Change(Section.TOPICS, "Add partitions to topic " + name, command, back, page);
+        return new Change(Section.TOPICS, "Add partitions to topic " + name, command, back, page).withTopics(name);
     }
 
     static Change deletion(Request request) {
         String name = request.required("name");
         Invocation command = Invocation.of("topic", "delete").argument(name);
-        return new Change(Section.TOPICS, "Delete topic " + name, command, Section.topic(name), Section.TOPICS.link());
+        return new Change(Section.TOPICS, "Delete topic " + name, command, Section.topic(name), Section.TOPICS.link())
+                .withTopics(name);
     }
 
     Link edit() {

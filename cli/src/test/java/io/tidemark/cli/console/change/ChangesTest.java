@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,13 +39,16 @@ final class ChangesTest {
     private final ManualClock clock = new ManualClock();
     private final Routes routes = new Routes();
     private final List<String> events = new ArrayList<>();
+    private final Semaphore turn = new Semaphore(1);
+    private Supplier<String> topicId = () -> "first";
     private Runnable whileRunning = () -> {};
     private Prompt prompt = Prompt.YES;
 
     enum Prompt {
         NONE,
         YES,
-        NAME
+        NAME,
+        OTHER_NAME
     }
 
     /** Some commands have their confirmation in a mixin. */
@@ -75,6 +80,7 @@ final class ChangesTest {
             switch (prompt) {
                 case YES -> shared.confirmation.require("It costs <much>.", "not made");
                 case NAME -> shared.confirmation.require(name, "Records are lost.", "not made");
+                case OTHER_NAME -> shared.confirmation.require("other", "More is lost.", "not made");
                 case NONE -> {}
             }
             events.add((isDryRun ? "dry run" : "run") + " at " + bootstrap);
@@ -91,15 +97,17 @@ final class ChangesTest {
                         .addSubcommand(new Make())
                         .setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command)),
                 () -> Map.of("--bootstrap", "b:1"));
-        new Changes(areAllowed, commands, clock, routes, () -> events.add("refresh"))
+        new Changes(areAllowed, commands, topic -> topicId.get(), clock, routes, () -> events.add("refresh"))
                 .offer(
                         "make",
                         request -> new Change(
-                                Section.TOPICS,
-                                "Make",
-                                Invocation.of("make").argument(request.text("name")),
-                                Link.to("back"),
-                                Link.to("then")));
+                                        Section.TOPICS,
+                                        "Make",
+                                        Invocation.of("make").argument(request.text("name")),
+                                        Link.to("back"),
+                                        Link.to("then"))
+                                .withTopics("orders")
+                                .withTurn(turn));
     }
 
     private Response post(String path, String parameters) {
@@ -209,7 +217,15 @@ final class ChangesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"orders, orders", "--yes, --yes", "@a, @a", "+a+, a", "a%1B%E2%80%8B, a%5Cu001b%5Cu200b"})
+    @CsvSource({
+        "orders, orders",
+        "--yes, --yes",
+        "--, --",
+        "-y, -y",
+        "@a, @a",
+        "+a+, a",
+        "a%1B%E2%80%8B, a%5Cu001b%5Cu200b"
+    })
     void shouldApplyOnlyWithTheNameThatTheCommandAsksFor(String name, String typed) {
         prompt = Prompt.NAME;
         start(true);
@@ -253,5 +269,70 @@ final class ChangesTest {
         assertThat(events).doesNotContain("run at b:1");
         post("change", "id=2");
         assertThat(events).contains("run at b:1");
+    }
+
+    @Test
+    void shouldConfirmNoOtherNameWithOneThatLooksLikeAnOption() {
+        prompt = Prompt.NAME;
+        start(true);
+        post("make", "name=-y");
+        prompt = Prompt.OTHER_NAME;
+
+        post("change", "id=1&confirm=-y");
+
+        assertThat(events).doesNotContain("run at b:1");
+        assertThat(page(2)).contains("More is lost.");
+    }
+
+    @Test
+    void shouldNotApplyToANewTopicOfTheSameName() {
+        start(true);
+        post("make", "name=a");
+        topicId = () -> "second";
+
+        post("change", "id=1");
+
+        assertThat(events).doesNotContain("run at b:1");
+        assertThat(page(1)).contains("topic orders was deleted and created again");
+    }
+
+    @Test
+    void shouldNotApplyIfTheTopicCannotBeChecked() {
+        start(true);
+        post("make", "name=a");
+        topicId = () -> {
+            throw new CommandFailure(ExitCode.TIMED_OUT, "no response");
+        };
+
+        post("change", "id=1");
+
+        assertThat(events).doesNotContain("run at b:1");
+        assertThat(page(1)).contains("nothing was changed: no response");
+    }
+
+    @Test
+    void shouldHoldTheTurnOnlyWhileACommandRuns() {
+        List<Integer> permits = new ArrayList<>();
+        whileRunning = () -> permits.add(turn.availablePermits());
+        start(true);
+
+        post("make", "name=a");
+        post("change", "id=1");
+
+        assertThat(permits).containsExactly(0, 0);
+        assertThat(turn.availablePermits()).isOne();
+    }
+
+    @Test
+    void shouldEndACommandThatRunsOutOfMemory() {
+        start(true);
+        post("make", "name=a");
+        whileRunning = () -> {
+            throw new OutOfMemoryError();
+        };
+
+        post("change", "id=1");
+
+        assertThat(page(1)).contains("larger heap").doesNotContain("Running");
     }
 }

@@ -79,6 +79,7 @@ final class SendFormsTest {
 
         assertThat(ResendForm.change(posted(fields + "new"), metadata).command())
                 .isEqualTo(Invocation.of("produce").argument("jobs").flag("--copy-from=orders/1/7"));
+        assertThat(ResendForm.change(posted(fields + "new"), metadata).topics()).containsExactly("orders", "jobs");
         assertThatThrownBy(() -> ResendForm.change(posted(fields + "old"), metadata))
                 .hasMessageContaining("deleted and created again");
     }
