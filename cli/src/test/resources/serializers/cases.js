@@ -35,6 +35,7 @@ exports.AVRO = [
       at: Date.UTC(2026, 0, 2, 3, 4, 5) * 1000 + 6, id: uuid},
     json: {price: -12.34, day: '2024-02-29', time: '01:02:03.004', at: '2026-01-02T03:04:05.000006Z', id: uuid}},
   {subject: 'string', schema: 'string', json: 'key'},
+  {subject: 'decimal', schema: logical('bytes', 'decimal', {precision: 9, scale: 2}), source: Buffer.from([2, 49]), json: 5.61},
   {subject: 'bytes', schema: 'bytes', source: Buffer.from([2, 97, 255]), json: '\u0002aÿ'},
 ];
 

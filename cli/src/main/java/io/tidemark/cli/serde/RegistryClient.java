@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class RegistryClient {
     static final int MAX_RESPONSE_BYTES = 3 * Limits.MAX_SCHEMA_BYTES;
 
     private static final Duration REFERENCES_TIMEOUT = Duration.ofSeconds(30);
+    private static final Pattern CONTEXT = Pattern.compile(":\\.[^:]{0,255}:");
 
     private final URI base;
     private final IssuerClient http;
@@ -124,10 +127,19 @@ final class RegistryClient {
             SchemaSize.check(0, listed.size());
             for (JsonElement each : listed) {
                 references.add(new Reference(
-                        text(each, "name"), text(each, "subject"), Integer.toString(integer(each, "version"))));
+                        text(each, "name"),
+                        inContextOf(response, text(each, "subject")),
+                        Integer.toString(integer(each, "version"))));
             }
         }
         return references;
+    }
+
+    /** A reference without a context means that of its schema. The default context may have another schema of that name. */
+    private static String inContextOf(JsonObject response, String subject) {
+        String parent = response.get("subject") instanceof JsonPrimitive named ? named.getAsString() : "";
+        Matcher context = CONTEXT.matcher(parent);
+        return context.lookingAt() && !CONTEXT.matcher(subject).lookingAt() ? context.group() + subject : subject;
     }
 
     private static String describe(String subject, String version) {
@@ -171,7 +183,7 @@ final class RegistryClient {
                 credentials == null
                         ? "; give --registry-basic-file or --registry-token-file"
                         : "; check the credentials and their permissions";
-            case 404 -> "; check the URL's path, which for Apicurio is /apis/ccompat/v7";
+            case 404 -> "; check the URL's path, which for Apicurio is /apis/ccompat/v7, or v6 in older versions";
             default -> "";
         };
     }

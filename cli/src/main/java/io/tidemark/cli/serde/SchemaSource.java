@@ -1,6 +1,5 @@
 package io.tidemark.cli.serde;
 
-import io.tidemark.cli.schema.Schema;
 import io.tidemark.cli.schema.SchemaException;
 import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.cli.schema.avro.AvroSchema;
@@ -52,7 +51,7 @@ final class SchemaSource {
         }
     }
 
-    private Types avro(Schema schema) {
-        return new Types.One(kind, schema, UnsizedBytes.appliesTo(root.text()) ? new UnsizedBytes(schema) : schema);
+    private Types avro(AvroSchema schema) {
+        return new Types.One(kind, schema, schema.isBytes() ? new UnsizedBytes(schema) : schema);
     }
 }

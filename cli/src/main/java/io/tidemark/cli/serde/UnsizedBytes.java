@@ -5,17 +5,9 @@ import io.tidemark.cli.schema.Schema;
 import io.tidemark.cli.schema.SchemaException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.regex.Pattern;
 
 /** An Avro schema that is only {@code bytes}, as Confluent's serializers write it: without Avro's length. */
 record UnsizedBytes(Schema avro) implements Schema {
-    private static final Pattern BYTES =
-            Pattern.compile("\\s*+(\"bytes\"|\\{\\s*+\"type\"\\s*+:\\s*+\"bytes\"\\s*+})\\s*+");
-
-    static boolean appliesTo(String schema) {
-        return BYTES.matcher(schema).matches();
-    }
-
     @Override
     public String name() {
         return avro.name();

@@ -230,4 +230,21 @@ final class RegistryTest {
         }
         assertThat(decode(open(address).values("auto"), "0000000002 02")).isEqualTo("1");
     }
+
+    @Test
+    void shouldLeaveOutTheLengthOfADecimalToo() throws Exception {
+        registry.register("d", "AVRO", "{\"type\":\"bytes\",\"logicalType\":\"decimal\",\"precision\":9,\"scale\":2}");
+
+        assertThat(decode(open(address).values("auto"), "0000000002 0230")).isEqualTo("5.60");
+        assertThat(encode("5.60", address, "--value-subject=d")).isEqualTo("00000000020230");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"order, :.eu:order", ":.us:order, :.us:order"})
+    void shouldLookForAReferenceInItsSchemasContext(String reference, String subject) throws Exception {
+        registry.register(subject, "AVRO", Fixtures.ORDER.replace("int", "float"));
+        registry.register(":.eu:any", "AVRO", "[\"Order\"]", new Reference("Order", reference, 1));
+
+        assertThat(encode("{\"id\":2}", address, "--value-subject=:.eu:any")).isEqualTo("00000000030000000040");
+    }
 }

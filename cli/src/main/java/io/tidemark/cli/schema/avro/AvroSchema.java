@@ -16,8 +16,13 @@ public final class AvroSchema implements Schema {
         this.type = type;
     }
 
-    public static Schema parse(SchemaText schema, List<SchemaText> references) throws SchemaException {
+    public static AvroSchema parse(SchemaText schema, List<SchemaText> references) throws SchemaException {
         return new AvroSchema(AvroParser.parse(schema, references));
+    }
+
+    /** Also with a logical type or other attributes. */
+    public boolean isBytes() {
+        return type.getType() == org.apache.avro.Schema.Type.BYTES;
     }
 
     @Override
