@@ -75,20 +75,10 @@ final class FileDecoder extends PartDecoder {
     /** The indexes count in the writer's file, whose messages may be in another order. */
     private Schema named(Frame frame) throws SchemaException {
         Types.Choice choice = choice();
-        if (format.equals(Serdes.PREFIXED)) {
-            frame.readIndexes();
-        } else if (!namesOnly(frame, choice.framed())) {
+        if (!file.types().admits(frame, choice) && !format.equals(Serdes.PREFIXED)) {
             throw new SchemaException("its prefix may name another message than " + message + "; "
                     + part.option("format") + " prefixed overrides that");
         }
         return choice.framed();
-    }
-
-    private boolean namesOnly(Frame frame, Schema type) {
-        try {
-            return file.types().of(frame).name().equals(type.name());
-        } catch (SchemaException e) {
-            return false;
-        }
     }
 }

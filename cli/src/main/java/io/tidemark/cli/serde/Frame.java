@@ -21,6 +21,9 @@ final class Frame {
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
     private static final int GUID_BYTES = 16;
 
+    /** No Protobuf message begins with a lower byte, since field numbers begin at 1. */
+    private static final int LOWEST_TAG = 8;
+
     private final SchemaId id;
     private final ByteBuffer afterId;
 
@@ -78,13 +81,32 @@ final class Frame {
         return separatePayload != null;
     }
 
+    /**
+     * Whether the message follows the id at once, as KafkaJS's serializer writes it.
+     *
+     * @param depth the most indexes that a message of the schema has
+     */
+    boolean lacksIndexes(int depth) {
+        return !isInHeader() && nextByte() >= LOWEST_TAG && nextByte() > 2 * depth;
+    }
+
     /** Call it once, before {@link #payload}. A count of zero stands for the first message. */
     List<Integer> readIndexes() throws SchemaException {
+        // Confluent's Python serializer once wrote plain varints. A count of 1 shows that, since in zigzag it is -1.
+        if (nextByte() == 1 && afterId.remaining() > 1 && afterId.get(afterId.position() + 1) >= 0) {
+            afterId.get();
+            return List.of((int) afterId.get());
+        }
         List<Integer> indexes = new ArrayList<>();
         for (int left = readUpTo(Limits.MAX_DEPTH); left > 0; left--) {
             indexes.add(readUpTo(Integer.MAX_VALUE));
         }
         return indexes.isEmpty() ? List.of(0) : indexes;
+    }
+
+    /** -1 at the end. */
+    private int nextByte() {
+        return afterId.hasRemaining() ? Byte.toUnsignedInt(afterId.get(afterId.position())) : -1;
     }
 
     private int readUpTo(int max) throws SchemaException {

@@ -13,10 +13,13 @@ sealed interface Types {
     /** The type of the frame's payload. Reads the frame's message indexes, if it must have some. */
     Schema of(Frame frame) throws SchemaException;
 
+    /** Whether the frame names this type or none. Reads its message indexes too. */
+    boolean admits(Frame frame, Choice choice) throws SchemaException;
+
     /** @param message empty if the user has named none */
     Choice choose(String message, Part part) throws SchemaException;
 
-    /** For {@link Frame#prefix}. A message of an imported file has none, and is refused. */
+    /** For {@link Frame#prefix}. A message that a text only imports has none, and is refused. */
     List<Integer> indexesOf(Choice choice) throws SchemaException;
 
     /**
@@ -34,6 +37,11 @@ sealed interface Types {
         @Override
         public Schema of(Frame frame) {
             return framed;
+        }
+
+        @Override
+        public boolean admits(Frame frame, Choice choice) {
+            return true;
         }
 
         @Override
@@ -59,7 +67,12 @@ sealed interface Types {
 
         @Override
         public Schema of(Frame frame) throws SchemaException {
-            return file.message(frame.readIndexes());
+            return frame.lacksIndexes(file.depth()) ? file.soleMessage() : file.message(frame.readIndexes());
+        }
+
+        @Override
+        public boolean admits(Frame frame, Choice choice) throws SchemaException {
+            return frame.lacksIndexes(file.depth()) || file.isAt(choice.framed().name(), frame.readIndexes());
         }
 
         @Override

@@ -6,10 +6,14 @@ import static io.tidemark.cli.serde.Fixtures.open;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import io.tidemark.cli.schema.SchemaException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,5 +101,58 @@ final class SchemaFileTest {
         assertThat(decode(named.values("auto"), ambiguous)).contains("prefixed overrides");
         assertThat(decode(named.values("prefixed"), ambiguous)).isEqualTo("{\"b\":1}");
         assertThat(decode(named.values("auto"), "0000000001 040004 0801")).isEqualTo("{\"b\":1}");
+    }
+
+    @Test
+    void shouldNotGuessAFileOfADescriptorSet() throws Exception {
+        FileDescriptorSet.Builder set = FileDescriptorSet.newBuilder();
+        for (String name : List.of("a", "b")) {
+            FileDescriptorProto.Builder file =
+                    set.addFileBuilder().setName(name).setPackage(name);
+            file.addMessageTypeBuilder()
+                    .setName("M")
+                    .addFieldBuilder()
+                    .setName(name)
+                    .setNumber(1)
+                    .setType(FieldDescriptorProto.Type.TYPE_INT32);
+        }
+        Path path = Files.write(directory.resolve("all.desc"), set.build().toByteArray());
+        String schema = "--value-schema=" + path;
+        String hex = "0000000001000801";
+
+        assertThat(decode(open(schema).values("auto"), hex)).contains("which file");
+        assertThat(decode(open(schema, "--value-message=a.M").values("auto"), hex))
+                .isEqualTo("{\"a\":1}");
+        assertThat(encode("{\"a\":1}", schema, "--value-message=a.M", "--value-schema-id=1"))
+                .isEqualTo(hex);
+
+        set.getFileBuilder(0).addDependency("b");
+        Files.write(path, set.build().toByteArray());
+        assertThat(decode(open(schema).values("auto"), hex)).isEqualTo("{\"a\":1}");
+    }
+
+    @Test
+    void shouldReadTheIndexOfOldPythonSerializers() throws Exception {
+        Decoder values = open(file("m.proto", Fixtures.MESSAGES)).values("auto");
+
+        assertThat(decode(values, "0000000001 0100 0801")).isEqualTo("{\"a\":1}");
+        assertThat(decode(values, "0000000001 0101 0801")).isEqualTo("{\"b\":1}");
+        assertThat(decode(values, "0000000001 020100 0801")).contains("not valid");
+        assertThat(decode(values, "0000000001 01")).contains("not valid");
+    }
+
+    @Test
+    void shouldReadAPrefixWithoutIndexesIfTheMessageIsClear() throws Exception {
+        String one = file("one.proto", "message A { optional int32 a = 1; }");
+        String several = file("m.proto", Fixtures.MESSAGES);
+        String deep = file("d.proto", "message A { message B { message C { message D { optional int32 d = 1; } } } }");
+        String hex = "0000000001 0801";
+
+        assertThat(decode(open(one).values("auto"), hex)).isEqualTo("{\"a\":1}");
+        assertThat(decode(open(several).values("auto"), hex)).contains("several messages");
+        assertThat(decode(open(several, "--value-message=B").values("auto"), hex))
+                .isEqualTo("{\"b\":1}");
+        assertThat(decode(open(deep).values("auto"), "0000000001 0800000000 0801"))
+                .isEqualTo("{\"d\":1}");
     }
 }

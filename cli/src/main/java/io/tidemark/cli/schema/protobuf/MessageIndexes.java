@@ -42,7 +42,7 @@ final class MessageIndexes {
         return List.copyOf(indexes);
     }
 
-    private static List<Descriptor> candidates(FileDescriptor file, List<Integer> indexes) {
+    static List<Descriptor> candidates(FileDescriptor file, List<Integer> indexes) {
         List<Descriptor> found = at(file.getMessageTypes(), indexes.get(0));
         for (int index : indexes.subList(1, indexes.size())) {
             found = found.stream()

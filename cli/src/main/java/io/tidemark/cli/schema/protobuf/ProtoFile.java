@@ -17,18 +17,29 @@ import io.tidemark.cli.schema.SchemaText;
 import io.tidemark.cli.schema.Walk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A Protobuf file with its imports, or a descriptor set. docs/schema-formats.md describes its JSON. Thread-safe. */
 public final class ProtoFile {
     private final List<FileDescriptor> files;
     private final Map<String, Descriptor> types;
 
+    /** The files that no other imports. Only a descriptor set can have several. */
+    private final Set<FileDescriptor> roots;
+
+    private final int depth;
+
     private ProtoFile(List<FileDescriptor> files, Linker linker) {
         this.files = files;
         this.types = messagesOf(linker.linked());
+        this.roots = new HashSet<>(files);
+        files.forEach(file -> file.getDependencies().forEach(roots::remove));
+        this.depth = depthOf(
+                files.stream().flatMap(file -> file.getMessageTypes().stream()).toList());
     }
 
     /** Each text is a {@code .proto} file, or a FileDescriptorProto in Base64. */
@@ -45,7 +56,7 @@ public final class ProtoFile {
         return new ProtoFile(List.of(linker.link(ProtoText.parse(schema, size))), linker);
     }
 
-    /** What {@code protoc --include_imports --descriptor_set_out} writes. Its last file counts as the main one. */
+    /** What {@code protoc --include_imports --descriptor_set_out} writes. */
     public static ProtoFile ofDescriptorSet(byte[] bytes) throws SchemaException {
         SchemaSize.check(bytes.length, 0);
         List<FileDescriptorProto> set;
@@ -90,16 +101,53 @@ public final class ProtoFile {
 
     /** @param indexes of Confluent's wire format: the position in the file, then among nested messages. Empty means the first message. */
     public Schema message(List<Integer> indexes) throws SchemaException {
-        return new MessageSchema(MessageIndexes.resolve(files.get(0), indexes.isEmpty() ? List.of(0) : indexes), types);
+        return new MessageSchema(MessageIndexes.resolve(root(), indexes.isEmpty() ? List.of(0) : indexes), types);
+    }
+
+    /** For a record that has a schema id, but no message indexes. */
+    public Schema soleMessage() throws SchemaException {
+        if (root().getMessageTypes().size() > 1) {
+            throw new SchemaException("it has no valid message indexes, and the schema has several messages; "
+                    + "name the message of a schema file");
+        }
+        return message(List.of());
+    }
+
+    /** Whether the indexes can mean only this message, counted in its own file. */
+    public boolean isAt(String name, List<Integer> indexes) throws SchemaException {
+        Descriptor message = find(name);
+        return files.contains(message.getFile())
+                && MessageIndexes.candidates(message.getFile(), indexes).equals(List.of(message));
+    }
+
+    /** The most indexes that a message has. */
+    public int depth() {
+        return depth;
     }
 
     public List<Integer> indexesOf(String name) throws SchemaException {
         Descriptor message = find(name);
-        if (!message.getFile().equals(files.get(0))) {
+        if (!files.contains(message.getFile())) {
             throw new SchemaException(
                     name + " belongs to another file, " + message.getFile().getName());
         }
         return MessageIndexes.of(message);
+    }
+
+    private FileDescriptor root() throws SchemaException {
+        if (roots.size() > 1) {
+            throw new SchemaException("its prefix does not say which file of the descriptor set it means; "
+                    + "give --value-message or --key-message");
+        }
+        return roots.iterator().next();
+    }
+
+    private static int depthOf(List<Descriptor> level) {
+        int deepest = 0;
+        for (Descriptor type : level) {
+            deepest = Math.max(deepest, isMapEntry(type) ? 0 : 1 + depthOf(type.getNestedTypes()));
+        }
+        return deepest;
     }
 
     private Descriptor find(String name) throws SchemaException {
