@@ -34,6 +34,9 @@ final class JsonSchemaTest {
             draft-07 | 'pattern':'^\\\\u0061\\\\d$' | 'a1' | 'b1' | does not match
             draft-07 | 'if':{'type':'string'},'then':{'minLength':2} | 1 | 'a' | must be at least
             draft-07 | 'oneOf':[{'type':'null'},{'type':'array','items':{'$ref':'#'}}] | [[null]] | [[1]] | field [0][0]:
+            draft-07 | 'id':'urn:a','items':{'id':'urn:b','type':'integer'} | [1] | ['a'] | field [0]:
+            draft/2020-12 | 'id':'urn:a','items':{'type':'integer'} | [1] | ['a'] | field [0]:
+            draft-04 | 'items':{'$ref':'#n'},'definitions':{'a':{'id':'#n','type':'integer'}} | [1] | ['a'] | field [0]:
             draft-04 | 'minimum':1,'exclusiveMinimum':true | 2 | 1 | must have
             draft/2019-09 | 'unevaluatedProperties':false,'allOf':[{'properties':{'a':true}}] | {'a':1} | {'b':1} | field b:
             draft/2020-12 | 'prefixItems':[{'$ref':'#/$defs/a'}],'$defs':{'a':{'type':'integer'}} | [1,'a'] | ['a'] | field [0]:

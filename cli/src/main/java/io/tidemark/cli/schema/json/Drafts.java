@@ -55,6 +55,8 @@ final class Drafts {
                     keywords.putAll(standard.getKeywords());
                     // The content keywords are optional, and would give unchecked text to the JDK's Base64 decoder.
                     keywords.keySet().removeAll(Set.of("contentEncoding", "contentMediaType"));
+                    // After draft 4 this is an unknown keyword, which the drafts allow and the library refuses.
+                    keywords.remove("id");
                     keywords.replaceAll((name, keyword) ->
                             keyword instanceof FormatKeyword ? keyword : new CountedKeyword(keyword, meter));
                 })
