@@ -120,4 +120,11 @@ final class AvroSchemaTest {
     private static Schema withField(String type) throws SchemaException {
         return avro(avroRecord("R", "{'name':'f','type':" + type + "}"));
     }
+
+    @Test
+    void shouldBlameTheSchemaForAnInvalidDecimal() throws SchemaException {
+        Schema schema = avro("{'type':'bytes','logicalType':'decimal','precision':'9','scale':2}");
+
+        assertThatThrownBy(() -> encode(schema, "1.5")).hasMessageContaining("no valid precision");
+    }
 }

@@ -44,6 +44,10 @@ final class Binaries {
             byte[] bytes = unscaled(decimal, value, walk).toByteArray();
             return type.getType() == Schema.Type.FIXED ? signExtended(bytes, type.getFixedSize(), walk) : bytes;
         }
+        if (Scalars.isNumber(value) && "decimal".equals(type.getProp("logicalType"))) {
+            // To ask for a string would make the user quote the number, whose characters would then be the bytes.
+            throw walk.refuse("the schema's decimal has no valid precision and scale, so it takes no number");
+        }
         return Logical.of(type) == Logical.UUID
                 ? HexFormat.of().parseHex(uuid(value, walk).replace("-", ""))
                 : plain(value, walk);
