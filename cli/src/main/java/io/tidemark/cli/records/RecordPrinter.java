@@ -2,13 +2,16 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.serde.Decoded;
 import io.tidemark.cli.serde.DecodedRecord;
+import io.tidemark.cli.serde.FieldFilter;
 import io.tidemark.cli.serde.Part;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.consumer.ConsumerRecord;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,8 +25,13 @@ final class RecordPrinter implements ConsumeRun.Printer {
     private final Layout layout;
     private final boolean commits;
     private final Set<String> reasons = new HashSet<>();
+
+    /** The filters whose field no record has had, as after a typing mistake. */
+    private final List<FieldFilter> unseen;
+
     private Consumer<String> warnings = text -> {};
     private long failed;
+    private boolean hasRead;
     private boolean hasWarnedOfNoFields;
 
     /** Writes a record in an output format. */
@@ -38,6 +46,7 @@ final class RecordPrinter implements ConsumeRun.Printer {
         this.filter = filter;
         this.layout = layout;
         this.commits = commits;
+        this.unseen = new ArrayList<>(filter.fields());
     }
 
     void warnThrough(Consumer<String> target) {
@@ -50,6 +59,8 @@ final class RecordPrinter implements ConsumeRun.Printer {
         // Also for a record that the filter drops: it might have matched.
         check(decoded, Part.KEY);
         check(decoded, Part.VALUE);
+        hasRead = true;
+        unseen.removeIf(each -> each.findsFieldIn(decoded));
         boolean isWanted = filter.matches(decoded);
         if (isWanted) {
             layout.write(decoded, out);
@@ -79,8 +90,11 @@ final class RecordPrinter implements ConsumeRun.Printer {
         return "in partition " + record.partition().partition() + " at offset " + record.offset();
     }
 
-    /** Counts the failures, if some had no warning of their own. */
+    /** Counts the failures, if some had no warning of their own, and names the fields that were never found. */
     void finish() {
+        if (hasRead && failed == 0) {
+            unseen.forEach(each -> warnings.accept("warning: --where: no record has a value at " + each.field()));
+        }
         if (failed > reasons.size()) {
             warnings.accept("warning: " + failed + " keys or values were not decoded; --output json has each reason");
         }

@@ -5,10 +5,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,28 +19,24 @@ public final class FieldFilter {
             Pattern.compile("(?:^|(?<!^)\\.)(?:\"([^\"]*+)\"|([^\\s.\\[\\]\"=!~<>]++))|\\[(\\d{1,9})]");
     private static final Pattern COMPARISON = Pattern.compile("(?s)\\s*+(==|!=|<=|>=|[=~<>])(?![=~>])\\s*+(.*)");
 
-    /** Bounded, because parsing a number takes quadratic time. Leading zeros make a code, which is text. */
-    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,399})(\\.\\d{1,400})?([eE][+-]?\\d{1,4})?");
+    /** The second is JSONPath's. */
+    private static final Set<String> WHOLE_VALUE = Set.of(Part.VALUE.word(), "$");
 
     private static final Set<String> WRAPPERS = Set.of("int", "long", "float", "double", "string", "bytes");
 
     private final Part part;
     private final List<Step> path;
-    private final String operator;
-    private final String operand;
-    private final @Nullable BigDecimal number;
-    private final boolean isQuoted;
+    private final String field;
+    private final Comparison comparison;
 
     /** A field, or an item of an array if there is no name. */
     private record Step(@Nullable String name, int index) {}
 
-    private FieldFilter(Part part, List<Step> path, String operator, String operand) {
+    private FieldFilter(Part part, List<Step> path, String field, Comparison comparison) {
         this.part = part;
         this.path = path;
-        this.operator = operator;
-        this.isQuoted = operand.length() > 1 && operand.startsWith("\"") && operand.endsWith("\"");
-        this.operand = isQuoted ? operand.substring(1, operand.length() - 1) : operand;
-        this.number = number(operand);
+        this.field = field;
+        this.comparison = comparison;
     }
 
     /** @throws IllegalArgumentException with a message for users */
@@ -55,7 +51,7 @@ public final class FieldFilter {
                 part = Part.KEY;
             } else if (step.group(3) != null) {
                 path.add(new Step(null, Integer.parseInt(step.group(3))));
-            } else if (!step.group().equals(Part.VALUE.word())) {
+            } else if (!WHOLE_VALUE.contains(step.group())) {
                 path.add(new Step(step.group(1) == null ? step.group(2) : step.group(1), 0));
             }
             at = step.end();
@@ -65,7 +61,8 @@ public final class FieldFilter {
             throw new IllegalArgumentException(
                     "a filter is a field, one of = != ~ < <= > >=, and a value, such as customer.id=42");
         }
-        return new FieldFilter(part, path, comparison.group(1), comparison.group(2));
+        return new FieldFilter(
+                part, path, text.substring(0, at), new Comparison(comparison.group(1), comparison.group(2)));
     }
 
     public Part part() {
@@ -80,27 +77,40 @@ public final class FieldFilter {
                 && record.json(part) == null;
     }
 
-    /** Plain text counts as one string. */
+    /** As it was typed. */
+    public String field() {
+        return field;
+    }
+
+    public boolean findsFieldIn(DecodedRecord record) {
+        return hasField(record, value -> true);
+    }
+
     public boolean matches(DecodedRecord record) {
+        return hasField(record, comparison::holdsFor);
+    }
+
+    /** Plain text counts as one string. */
+    private boolean hasField(DecodedRecord record, Predicate<JsonElement> test) {
         JsonElement json = record.json(part);
         if (json == null && record.get(part) instanceof Decoded.Raw && !record.isTooLarge(part)) {
             String text = record.text(part);
             json = text == null ? JsonNull.INSTANCE : new JsonPrimitive(text);
         }
-        return json != null && matchesFrom(json, 0);
+        return json != null && matchesFrom(json, 0, test);
     }
 
-    private boolean matchesFrom(JsonElement json, int depth) {
+    private boolean matchesFrom(JsonElement json, int depth, Predicate<JsonElement> test) {
         Step step = depth < path.size() ? path.get(depth) : null;
         if (json instanceof JsonArray items) {
             return (step != null && step.name() == null)
-                    ? step.index() < items.size() && matchesFrom(items.get(step.index()), depth + 1)
-                    : items.asList().stream().anyMatch(item -> matchesFrom(item, depth));
+                    ? step.index() < items.size() && matchesFrom(items.get(step.index()), depth + 1, test)
+                    : items.asList().stream().anyMatch(item -> matchesFrom(item, depth, test));
         } else if (step == null) {
-            return holdsFor(unwrapped(json));
+            return test.test(unwrapped(json));
         }
-        JsonElement field = step.name() != null && json instanceof JsonObject object ? object.get(step.name()) : null;
-        return field != null && matchesFrom(field, depth + 1);
+        JsonElement member = step.name() != null && json instanceof JsonObject object ? object.get(step.name()) : null;
+        return member != null && matchesFrom(member, depth + 1, test);
     }
 
     /** An Avro union can wrap a value in the name of its type. */
@@ -108,27 +118,5 @@ public final class FieldFilter {
         return json instanceof JsonObject object && object.size() == 1 && WRAPPERS.containsAll(object.keySet())
                 ? object.asMap().values().iterator().next()
                 : json;
-    }
-
-    /** A string that holds a number counts as one, because 64-bit integers and decimals can be strings in JSON. */
-    private boolean holdsFor(JsonElement json) {
-        String text = json.isJsonPrimitive() ? json.getAsString() : json.toString();
-        BigDecimal found = number == null ? null : number(text);
-        int order = found == null ? text.compareTo(operand) : found.compareTo(number);
-        boolean isOrdered = json.isJsonPrimitive() && (number == null || found != null);
-        boolean isEqual = order == 0 && !(isQuoted && json.isJsonNull());
-        return switch (operator) {
-            case "~" -> !json.isJsonNull() && text.contains(operand);
-            case "!=" -> !isEqual;
-            case "<" -> isOrdered && order < 0;
-            case "<=" -> isOrdered && order <= 0;
-            case ">" -> isOrdered && order > 0;
-            case ">=" -> isOrdered && order >= 0;
-            default -> isEqual;
-        };
-    }
-
-    private static @Nullable BigDecimal number(String text) {
-        return NUMBER.matcher(text).matches() ? new BigDecimal(text) : null;
     }
 }

@@ -93,4 +93,12 @@ final class RecordPrinterTest {
                 .isEqualTo("01");
         assertThat(print(false, "--grep= -f %o", "a", "")).isEqualTo("01");
     }
+
+    @Test
+    void shouldNameAFieldThatNoRecordHas() throws IOException {
+        assertThat(print(false, "--where a=1")).isEmpty();
+        assertThat(print(false, "--where b.c=1 --where a=1", "{}", "{\"a\":2}")).isEmpty();
+
+        assertThat(warnings).containsExactly("warning: --where: no record has a value at b.c");
+    }
 }

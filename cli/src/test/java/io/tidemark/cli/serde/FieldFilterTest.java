@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FieldFilterTest {
     private static final String VALUE = """
             {"id":9007199254740993,"big":"10","zip":"007","none":null,"a.b":true,"key":1,"day":"2026-03-01",
+             "at":"2026-03-01T10:00:00.250Z","clock":"10:00:00.500","took":"10s","rule":"a or b=1",
              "amount":{"long":1},"lines":[{"sku":"a b","price":2.50},{"sku":"c","price":10}]}""";
     private static final DecodedRecord RECORD = DecodedRecord.raw(new ConsumerRecord(
             new TopicPartition("t", 0), new LogRecord(0, 0, UTF_8.encode("k1"), UTF_8.encode(VALUE), List.of()), 0));
@@ -36,6 +37,17 @@ final class FieldFilterTest {
             strings = {
                 "id=9007199254740993",
                 "big>9",
+                "at>2026-03-01T10:00:00Z",
+                "at>\"2026-03-01T10:00:00Z\"",
+                "at=2026-03-01T11:00:00.25+01:00",
+                "at<2026-03-01 10:01",
+                "at>2026-03-01",
+                "at~2026-03-01",
+                "clock=10:00:00.5",
+                "took>9.5s",
+                "$.zip='007'",
+                "rule='a or b=1'",
+                "rule~a or b",
                 "zip=007",
                 "none=null",
                 "\"a.b\"=true",
@@ -59,6 +71,11 @@ final class FieldFilterTest {
             strings = {
                 "id=9007199254740992",
                 "zip=7",
+                "at<=2026-03-01T10:00:00Z",
+                "at>2026-03-01T09:00-02:00",
+                "id>2026-03-01",
+                "big<2026-03-01",
+                "big=\"10.0\"",
                 "none=\"null\"",
                 "none>a",
                 "missing!=1",
@@ -72,7 +89,8 @@ final class FieldFilterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "id", "=1", "a..b=1", "a[x]=1", "a<>1", "a=>1", "a=~b"})
+    @ValueSource(
+            strings = {"", "id", "=1", "a..b=1", "a[x]=1", "a<>1", "a=>1", "a=~b", "a=1 AND b>2", "a='x' || b='y'"})
     void shouldRefuse(String filter) {
         assertThatThrownBy(() -> FieldFilter.parse(filter)).isInstanceOf(IllegalArgumentException.class);
     }
