@@ -108,7 +108,6 @@ abstract class RecordCases extends ConsoleCases {
         int schema = createTopic(topic, TYPE);
         open("records?topic=" + topic);
         browser.follow("Produce a record");
-        browser.click("[name=value-as] [value=subject]");
         browser.click("textarea[name=value]");
         browser.press("{\"labels\": {\"%1$s\": \"%1$s\"},".formatted(MARKUP), Keys.ENTER, "\"id\": true}");
         browser.follow("Show the dry run");
@@ -139,6 +138,7 @@ abstract class RecordCases extends ConsoleCases {
     void shouldProduceTextAndATombstone() {
         tidemark("topic create notes -p 1 -r 3");
         open("records-produce?topic=notes");
+        browser.click("[name=value-as] [value='']");
         browser.click("textarea[name=value]");
         browser.press("--grüße", Keys.ENTER, "b", Keys.TAB, "a=1", Keys.ENTER, "b=2");
         browser.follow("Show the dry run");

@@ -72,11 +72,19 @@ final class ProduceForm {
                 name,
                 part == Part.KEY,
                 new FieldValue(request.text(name)),
-                formats(part, request.text(name + "-as")),
+                formats(part, request.method() == Request.Method.GET ? firstFormat(part) : request.text(name + "-as")),
                 new FieldValue(subject(request, name)),
                 new FieldValue(request.text(name + "-version")),
                 new FieldValue(request.text(name + "-message")),
                 new FieldValue(request.text(name + "-schema-id")));
+    }
+
+    /** JSON that is sent as text by mistake stops the topic's consumers, while a schema that does not fit only fails the dry run. */
+    private String firstFormat(Part part) {
+        if (serdes.hasFile(part)) {
+            return FILE;
+        }
+        return part == Part.VALUE && serdes.hasRegistry() ? SUBJECT : TEXT;
     }
 
     /** By default that of Confluent's serializers. */

@@ -83,4 +83,24 @@ final class SendFormsTest {
         assertThatThrownBy(() -> ResendForm.change(posted(fields + "old"), metadata))
                 .hasMessageContaining("deleted and created again");
     }
+
+    @Test
+    void shouldOfferASubjectFirstAndKeepTheChoiceOfText() throws IOException {
+        Request fresh = Request.of(Request.Method.GET, "", "topic=orders");
+        try (TestRegistry registry = new TestRegistry()) {
+            ProduceForm form = form("--registry=" + registry.url());
+
+            assertThat(selected(form, fresh)).containsExactly("Text", "JSON for a subject");
+            assertThat(selected(form, posted("value-as="))).containsExactly("Text", "Text");
+            assertThat(selected(form(), fresh)).containsExactly("Text", "Text");
+        }
+    }
+
+    private static List<String> selected(ProduceForm form, Request request) {
+        return form.view(request, true).inputs().stream()
+                .flatMap(input -> input.formats().stream())
+                .filter(Choice::isSelected)
+                .map(Choice::label)
+                .toList();
+    }
 }
