@@ -48,4 +48,12 @@ final class MirrorViewTest {
                         "1–50 of 61");
         assertThat(text("page=2")).contains("51–61 of 61").doesNotContain("gone");
     }
+
+    @Test
+    void shouldLetTheNameOfALinkBreakBetweenItsWords() {
+        link.reported("a", 1, "", 0, 0, 0).problem("acl", "b", "no counterpart");
+        MirrorView view = MirrorView.of(Request.of(Request.Method.GET, "mirrors", ""), link.survey());
+
+        assertThat(Templates.render("mirrors", view)).contains(">old<").doesNotContainPattern("(?<!\"name\")>old<");
+    }
 }
