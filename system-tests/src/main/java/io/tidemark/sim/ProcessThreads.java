@@ -116,6 +116,17 @@ public final class ProcessThreads implements Scheduler, EventLoops {
         return inTask;
     }
 
+    /** Interrupts the present task for a look from outside, which meets none of the disk's faults. */
+    void aside(Runnable look) {
+        boolean outer = inTask;
+        inTask = false;
+        try {
+            look.run();
+        } finally {
+            inTask = outer;
+        }
+    }
+
     /** How many of its tasks have begun. */
     long tasks() {
         return tasks;

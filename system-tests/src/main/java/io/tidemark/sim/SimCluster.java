@@ -117,6 +117,7 @@ public final class SimCluster {
         zooKeeper.observe(checks.zooKeeperChanges());
         zooKeeper.observe(new WrittenInOffice(zooKeeper.tree()));
         world.afterEach(checks::afterEvent);
+        hosts.forEach((id, host) -> host.beforeRiskyWrite(() -> checks.mirrors().followCommits(id)));
     }
 
     /** For the brokers that start from now on. */

@@ -59,6 +59,8 @@ public final class SimHost implements NetworkPeer {
     private int flips;
     private int callsUntilCrash;
     private long fileCalls;
+    private boolean mayFailWrites;
+    private Runnable beforeRiskyWrite = () -> {};
     private boolean powered = true;
     private boolean acceptsEmptyDirectory = true;
     private @Nullable SimProcess occupant;
@@ -162,6 +164,11 @@ public final class SimHost implements NetworkPeer {
         return response -> threads.schedule(Duration.ZERO, () -> reply.accept(response));
     }
 
+    /** Sets what runs before each file call that may end the process or fence a log, in the middle of its task. */
+    void beforeRiskyWrite(Runnable look) {
+        beforeRiskyWrite = look;
+    }
+
     /** Starts a process on what the disk holds, if none is there. */
     void start() {
         watchdog.callOff(id);
@@ -259,6 +266,7 @@ public final class SimHost implements NetworkPeer {
                 .note(() -> "files of broker " + id + " like " + rule.glob() + " fail: " + rule.effect() + " after "
                         + rule.afterCalls() + " calls");
         faults.add(rule);
+        mayFailWrites = true;
     }
 
     /** The first calls that failed, at most 100: operation and path. */
@@ -270,6 +278,7 @@ public final class SimHost implements NetworkPeer {
     public void diskFull(long freeBytes) {
         around.world().note(() -> "the disk of broker " + id + " has " + freeBytes + " bytes left");
         disk.limitCapacity(disk.usedBytes() + freeBytes);
+        mayFailWrites = true;
     }
 
     /** There is room on the disk again. */
@@ -391,6 +400,7 @@ public final class SimHost implements NetworkPeer {
     /** The disk is large, healthy and fast again; what is damaged on it stays so. */
     public void mendDisk() {
         faults.clear();
+        mayFailWrites = false;
         disk.limitCapacity(Long.MAX_VALUE);
         slowness = Duration.ZERO;
         hasSlowIo = false;
@@ -440,6 +450,9 @@ public final class SimHost implements NetworkPeer {
         @Override
         public boolean isDue() {
             fileCalls++;
+            if (mayFailWrites || callsUntilCrash == 1) {
+                running().threads().aside(beforeRiskyWrite);
+            }
             if (callsUntilCrash > 0) {
                 callsUntilCrash--;
                 return callsUntilCrash == 0;

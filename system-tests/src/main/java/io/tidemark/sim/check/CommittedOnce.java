@@ -25,19 +25,28 @@ final class CommittedOnce implements Invariant {
 
     @Override
     public void afterEvent(Look look) {
+        look.mirrors().lastCommits().forEach(commit -> onCommit(look, commit));
         for (ReplicaMirror mirror : look.changed()) {
             PartitionState confirmed = mirror.state();
-            if (confirmed != null && look.binds(mirror.partition(), confirmed.leaderEpoch())) {
-                check(mirror, confirmed, look.accountable(mirror.partition()));
-            } else if (confirmed != null && mirror.leads()) {
-                mirror.batches().stream()
-                        .filter(batch -> batch.lastOffset() < mirror.highWatermark())
-                        .forEach(look.accountable(mirror.partition())::committedInVain);
+            if (confirmed != null) {
+                onCommit(look, new Commit(mirror, confirmed, mirror.highWatermark(), mirror.leads()));
             }
         }
     }
 
-    private void check(ReplicaMirror mirror, PartitionState confirmed, Accountable committed) {
+    private void onCommit(Look look, Commit commit) {
+        TopicPartition partition = commit.replica().partition();
+        if (look.binds(partition, commit.confirmed().leaderEpoch())) {
+            check(commit, look.accountable(partition));
+        } else if (commit.isLeader()) {
+            commit.replica().batches().stream()
+                    .filter(batch -> batch.lastOffset() < commit.highWatermark())
+                    .forEach(look.accountable(partition)::committedInVain);
+        }
+    }
+
+    private void check(Commit commit, Accountable committed) {
+        ReplicaMirror mirror = commit.replica();
         Shown upTo = shown.computeIfAbsent(mirror.partition(), unseen -> new LinkedHashMap<>())
                 .computeIfAbsent(mirror.brokerId(), unseen -> new Shown());
         if (upTo.generation != mirror.generation()) {
@@ -46,18 +55,18 @@ final class CommittedOnce implements Invariant {
         }
         while (upTo.batches < mirror.batches().size()) {
             BatchMark batch = mirror.batches().get(upTo.batches);
-            if (batch.lastOffset() >= mirror.highWatermark()) {
+            if (batch.lastOffset() >= commit.highWatermark()) {
                 return;
             }
             // A replica that has yet to cut what was lost does not commit it again; only a leader can.
             boolean isLeftOver =
-                    !mirror.leads() && (committed.wasReplaced(batch) || committed.isOverruled(batch.epoch()));
-            Optional<BatchMark> other = isLeftOver ? Optional.empty() : committed.committed(batch, confirmed);
+                    !commit.isLeader() && (committed.wasReplaced(batch) || committed.isOverruled(batch.epoch()));
+            Optional<BatchMark> other = isLeftOver ? Optional.empty() : committed.committed(batch, commit.confirmed());
             if (other.isPresent()) {
                 throw new Violation(
                         name(),
                         "I2: broker " + mirror.brokerId() + " shows " + batch.text() + " of epoch " + batch.epoch()
-                                + " of " + mirror.partition() + " below its high watermark " + mirror.highWatermark()
+                                + " of " + mirror.partition() + " below its high watermark " + commit.highWatermark()
                                 + ", where " + other.get().text() + " of epoch "
                                 + other.get().epoch() + " was committed");
             }

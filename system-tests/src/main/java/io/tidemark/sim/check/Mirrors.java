@@ -22,6 +22,8 @@ public final class Mirrors {
     private final Map<TopicPartition, SortedMap<Integer, ReplicaMirror>> byPartition = new LinkedHashMap<>();
     private final List<Machine> machines;
     private final SortedSet<Integer> restarted = new TreeSet<>();
+    private final List<Commit> commitsInEvent = new ArrayList<>();
+    private final List<Commit> lastCommits = new ArrayList<>();
 
     /** What ran on a machine at the last look, and how far it was. */
     private static final class Machine {
@@ -67,6 +69,22 @@ public final class Mirrors {
         return restarted;
     }
 
+    /** What leaders committed in the last event before their process ended in it. */
+    List<Commit> lastCommits() {
+        return lastCommits;
+    }
+
+    /** Notes what the broker has committed so far in this event. Clients may have been told, and its logs may be unreadable afterwards. */
+    public void followCommits(int brokerId) {
+        for (Machine machine : machines) {
+            if (machine.brokerId == brokerId) {
+                machine.followed
+                        .values()
+                        .forEach(each -> each.mirror.followCommit().ifPresent(commitsInEvent::add));
+            }
+        }
+    }
+
     /** Looks at the machines on which something ran; answers the replicas that are not what they were, by broker and partition. */
     // One object stands for one life of a process.
     @SuppressWarnings("ReferenceEquality")
@@ -89,6 +107,13 @@ public final class Mirrors {
                 partitions.forEach(partition -> ended(partition, machine.brokerId));
             }
         }
+        lastCommits.clear();
+        for (Commit commit : commitsInEvent) {
+            if (!commit.replica().isRunning()) {
+                lastCommits.add(commit);
+            }
+        }
+        commitsInEvent.clear();
         return changed;
     }
 

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,27 @@ public final class ReplicaMirror {
             add(more == null ? List.of() : more);
         }
         return isNews;
+    }
+
+    /** A look in the middle of an event. Empty unless it leads as at the last look, with a higher high watermark. */
+    Optional<Commit> followCommit() {
+        if (source == null || view == null || !leads()) {
+            return Optional.empty();
+        }
+        PartitionView now = source.view();
+        if (now == null || !now.leadsIn(view.leaderEpoch()) || now.highWatermark() <= view.highWatermark()) {
+            return Optional.empty();
+        }
+        PartitionState confirmed = source.state();
+        if (confirmed == null || confirmed.leaderEpoch() != now.leaderEpoch() || source.truncations() != truncations) {
+            return Optional.empty();
+        }
+        List<BatchMark> more = now.highWatermark() > end() ? source.read(end()) : null;
+        if (more != null) {
+            logEnd = source.end();
+            add(more);
+        }
+        return Optional.of(new Commit(this, confirmed, now.highWatermark(), true));
     }
 
     /** A follower finds the positions of its offsets only with its first append, which is no news. */

@@ -270,8 +270,9 @@ public final class RunChecks {
         }
         changed.forEach(this::noticeUnawareLeader);
         boolean livesChanged = states.takeLivesChanged();
-        boolean restarted = !mirrors.restarted().isEmpty();
-        if (changed.isEmpty() && steps.isEmpty() && acknowledged.isEmpty() && !livesChanged && !restarted) {
+        boolean startedOrEnded =
+                !mirrors.restarted().isEmpty() || !mirrors.lastCommits().isEmpty();
+        if (changed.isEmpty() && steps.isEmpty() && acknowledged.isEmpty() && !livesChanged && !startedOrEnded) {
             return;
         }
         changed.forEach(onChange);

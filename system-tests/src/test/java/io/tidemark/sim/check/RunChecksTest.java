@@ -254,6 +254,24 @@ final class RunChecksTest {
         assertThat(checks.notOwed(PARTITION)).extracting(RecordMark::offset).containsExactly(1L);
     }
 
+    // Fails if: the checks miss a commit in the event in which its process ends
+    @Test
+    void shouldFindThatACrashLostTheLastCommitOfItsProcess() throws IOException {
+        RunChecks checks = checks(FlushMode.ASYNC);
+        Objects.requireNonNull(Objects.requireNonNull(process).log(PARTITION)).force();
+        for (String directory : List.of("/", "/logs", "/logs/t-0")) {
+            disk.forceDirectory(Path.of(directory));
+        }
+        append("m1");
+
+        checks.mirrors().followCommits(BROKER);
+        losePower();
+        checks.afterEvent();
+        start();
+
+        assertThatThrownBy(checks::afterEvent).isInstanceOf(Violation.class).hasMessageContaining("m1@1");
+    }
+
     // Fails if: RunChecks.afterEvent takes what did not move for changed
     @Test
     void shouldTellOfEachChangeOnce() {
