@@ -32,6 +32,9 @@ interface LedLogs {
         /** The epoch of the committed record at the offset, or of the last one if the log ends there; otherwise -1. */
         int committedEpochAt(long offset);
 
+        /** Whether the log has a record at the offset that is not committed yet. */
+        boolean awaitsCommitAt(long offset);
+
         /** The first offset that may not be read. */
         long endOffset(boolean readsCommitted);
 

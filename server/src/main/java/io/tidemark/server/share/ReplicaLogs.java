@@ -120,6 +120,12 @@ final class ReplicaLogs implements LedLogs {
         }
 
         @Override
+        public boolean awaitsCommitAt(long offset) {
+            return offset >= replica.view().highWatermark()
+                    && offset < replica.log().end().offset();
+        }
+
+        @Override
         public long endOffset(boolean readsCommitted) {
             return replica.view().endOffset(isolation(readsCommitted));
         }

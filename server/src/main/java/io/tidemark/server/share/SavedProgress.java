@@ -240,8 +240,14 @@ final class SavedProgress {
 
     /** Finishes the records below the offset, which the log has removed. */
     void onLogStart(long offset) {
-        if (records != null) {
-            records.onLogStart(offset, offset > records.next() ? log.committedEpochAt(offset) : -1);
+        if (records == null) {
+            return;
+        }
+        if (offset <= records.next() || log.awaitsCommitAt(offset)) {
+            // A jump needs the epoch of a committed record, and until then there is nothing to deliver behind it.
+            records.onLogStart(Math.min(offset, records.next()), -1);
+        } else {
+            records.onLogStart(offset, log.committedEpochAt(offset));
         }
     }
 

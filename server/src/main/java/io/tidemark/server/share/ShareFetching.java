@@ -150,7 +150,8 @@ final class ShareFetching implements QueueLock.Settling {
         isReading = false;
         queue.lock().touch(this);
         PartError error = errorForMember(read);
-        partition.endRead(read.batches().isEmpty() && error == null && read.logStart() <= offset);
+        boolean jumps = read.logStart() > offset && !partition.log().awaitsCommitAt(read.logStart());
+        partition.endRead(read.batches().isEmpty() && error == null && !jumps);
         SharePartition state = partition.verifyLive() ? partition.edit() : null;
         boolean isKept = false;
         if (state != null && !isDone) {

@@ -190,6 +190,8 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
         ErrorCode readError = ErrorCode.NONE;
         boolean leads = true;
         volatile boolean hasReadUncommitted;
+        boolean hasUncommitted;
+        int epochAtStart = -1;
         long start;
         long sequence;
 
@@ -253,7 +255,12 @@ final class LeaderRig implements LedLogs, ShareHost.Coordinators {
 
         @Override
         public int committedEpochAt(long offset) {
-            return -1;
+            return awaitsCommitAt(offset) ? -1 : epochAtStart;
+        }
+
+        @Override
+        public boolean awaitsCommitAt(long offset) {
+            return hasUncommitted && offset >= endOffset(false);
         }
 
         @Override

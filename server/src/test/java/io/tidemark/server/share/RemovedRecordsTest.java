@@ -3,6 +3,7 @@ package io.tidemark.server.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.groups.share.Acknowledgement;
+import io.tidemark.groups.share.ShareState.EpochStart;
 import io.tidemark.server.share.LeaderRig.Worker;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,24 @@ final class RemovedRecordsTest {
         rig.pass(LedQueue.TICK_MS);
 
         assertThat(ann.fetch(5).text()).isEqualTo("p0 2000-2004x1");
+    }
+
+    /** Without that epoch, a later leader with a lower log start takes the jump for a truncation. */
+    @Test
+    void shouldPassRemovedRecordsOnlyOnceTheEpochAfterThemIsCommitted() {
+        rig.first.append(4, 5);
+        ann.fetch(5);
+        rig.first.start = 20;
+        rig.first.epochAtStart = 1;
+        rig.first.hasUncommitted = true;
+        LeaderRig.Reply waiting = ann.fetch(5, new Acknowledgement(0, 4, Acknowledgement.Type.ACCEPT));
+        assertThat(rig.first.reads).hasValue(2);
+
+        rig.first.hasUncommitted = false;
+        rig.first.append(1, 5);
+
+        assertThat(waiting.text()).isEqualTo("p0 20-24x1");
+        assertThat(rig.first.stored.epochs()).containsExactly(new EpochStart(0, 0), new EpochStart(1, 5));
     }
 
     /** KAFKA-17351. */
