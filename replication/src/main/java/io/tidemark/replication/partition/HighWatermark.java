@@ -1,7 +1,5 @@
 package io.tidemark.replication.partition;
 
-import io.tidemark.core.runtime.Invariant;
-
 /**
  * The high watermark of one replica: the first offset that consumers may not read, and its position. Pure.
  *
@@ -46,11 +44,9 @@ final class HighWatermark {
         if (to.offset() <= offset) {
             return false;
         }
-        Invariant.check(
-                to.position() >= position,
-                () -> "the high watermark position decreased from " + position + " to " + to);
         offset = to.offset();
-        position = to.position();
+        // An offset in a corrupt range has the position of the range's start, which can be in front of the high watermark.
+        position = Math.max(position, to.position());
         return true;
     }
 
