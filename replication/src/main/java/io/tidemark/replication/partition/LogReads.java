@@ -67,11 +67,12 @@ final class LogReads {
         if (result instanceof ReadResult.Corrupt) {
             return new FollowerRead.Refused(ErrorCode.CORRUPT_MESSAGE, log.startOffset());
         }
-        // Evicted since it was counted. Out of range would restart the follower here, without producer states; its next
-        // fetch is counted anew.
-        return new FollowerRead.Refused(
-                tier.holds(entry.fetchOffset()) ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_OUT_OF_RANGE,
-                log.startOffset());
+        // Evicted, and perhaps trimmed too, since it was counted. Out of range would restart the follower at the local start,
+        // without the producer states of what only the tier has. Its next fetch is counted anew.
+        long localStart = log.startOffset();
+        boolean needsTier = entry.fetchOffset() < localStart && tier.logStartFor(localStart) < localStart;
+        ErrorCode error = needsTier ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_OUT_OF_RANGE;
+        return new FollowerRead.Refused(error, localStart);
     }
 
     /** Whole batches below the view's end for the request's isolation (I15), for a consumer that passed the epoch checks. */
