@@ -45,7 +45,7 @@ final class HighWatermark {
             return false;
         }
         offset = to.offset();
-        // An offset in a corrupt range has the position of the range's start, which can be in front of the high watermark.
+        // An offset in a corrupt range has the position of the range's start, which can be lower.
         position = Math.max(position, to.position());
         return true;
     }

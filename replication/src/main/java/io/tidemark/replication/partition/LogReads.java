@@ -67,8 +67,8 @@ final class LogReads {
         if (result instanceof ReadResult.Corrupt) {
             return new FollowerRead.Refused(ErrorCode.CORRUPT_MESSAGE, log.startOffset());
         }
-        // Evicted, and perhaps trimmed too, since it was counted. Out of range would restart the follower at the local start,
-        // without the producer states of what only the tier has. Its next fetch is counted anew.
+        // Evicted, and perhaps trimmed too, since it was counted. Out of range would restart the follower at the local
+        // start, without the producer states of what only the tier has. Its next fetch is counted anew.
         long localStart = log.startOffset();
         boolean needsTier = entry.fetchOffset() < localStart && tier.logStartFor(localStart) < localStart;
         ErrorCode error = needsTier ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_OUT_OF_RANGE;
