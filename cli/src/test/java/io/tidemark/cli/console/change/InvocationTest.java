@@ -74,8 +74,16 @@ final class InvocationTest {
     @Test
     void shouldRefuseAValueThatIsAnOptionRatherThanObeyIt() {
         assertThatThrownBy(
-                        () -> parse(Invocation.of("group", "seek").argument("g").option("--confirm-name", "--yes")))
-                .hasMessageContaining("Expected parameter for option '--confirm-name'");
+                        () -> parse(Invocation.of("group", "seek").argument("g").option("--to", "--yes")))
+                .hasMessageContaining("Expected parameter for option '--to'");
+    }
+
+    @Test
+    void shouldTakeAConfirmedNameThatIsAnOptionAsText() {
+        CommandSpec seek = parse(Invocation.of("group", "seek").argument("g").option("--confirm-name", "--yes"));
+
+        assertThat(seek.findOption("--confirm-name").<String>getValue()).isEqualTo("--yes");
+        assertThat(seek.findOption("--yes").<Boolean>getValue()).isFalse();
     }
 
     private static CommandSpec parse(Invocation invocation) {
