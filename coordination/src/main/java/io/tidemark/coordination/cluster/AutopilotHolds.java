@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.AutopilotStatus.Hold;
 import io.tidemark.model.SafetyRule;
@@ -80,6 +81,13 @@ final class AutopilotHolds {
                 id -> view.isLive(id) && counts.outOfSync().getOrDefault(id, 0) > 0,
                 "out of sync",
                 "wait for the replicas to catch up");
+        // A leader that is elected during an outage of the store cannot open its tier.
+        add(
+                "store-failing",
+                holders,
+                id -> view.isLive(id) && view.store(id).state() != StoreReport.State.OK,
+                "without reliable access to the store of tiered topics",
+                "tidemark cluster health");
         add("broker-started", started, id -> true, "newly started", "wait for autopilot.settle.ms");
     }
 

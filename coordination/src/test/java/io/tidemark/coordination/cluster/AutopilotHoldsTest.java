@@ -8,6 +8,7 @@ import static io.tidemark.coordination.cluster.MoveFixture.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.internal.AutopilotOrder;
+import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.model.AutopilotStatus.Duty;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.Movement;
@@ -15,6 +16,7 @@ import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.ReassignmentStatus.Step;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -175,6 +177,24 @@ final class AutopilotHoldsTest {
         moves.finish(2);
         moves.pass(SETTLE);
         assertThat(pilot.holds()).containsExactly("broker-impaired");
+    }
+
+    @Test
+    void shouldHoldRacksButNoRepairOfADiskWhileTheStoreFails() {
+        reportStore(StoreReport.State.FAILING);
+        assertThat(pilot.start(Duty.RACKS, "124")).contains("broker 1", "store");
+
+        reportStore(StoreReport.State.RECOVERING);
+        assertThat(pilot.holds()).containsExactly("store-failing");
+        assertThat(pilot.start(Duty.DISK, "124")).isEmpty();
+
+        reportStore(StoreReport.State.OK);
+        assertThat(pilot.holds()).doesNotContain("store-failing");
+    }
+
+    private void reportStore(StoreReport.State state) {
+        StoreReport report = new StoreReport(state, List.of(), List.of());
+        cluster.on(new ClusterEvent.StoresReported(new TreeMap<>(Map.of(1, report))));
     }
 
     @Test
