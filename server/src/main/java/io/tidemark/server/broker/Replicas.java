@@ -82,7 +82,10 @@ final class Replicas {
         replication.replicas().startup();
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));
         context.health().add(new CorruptLogs(context.config().brokerId(), replication.replicas()::partitions));
-        pause = new PausedCleanup(environment.clock()::monotonicNs);
+        pause = new PausedCleanup(
+                environment.clock()::monotonicNs,
+                () -> context.metadata().view().brokers().values().stream()
+                        .anyMatch(broker -> broker.softwareVersion().isEmpty()));
         context.health().add(pause);
         sampling = environment.logScheduler().scheduleEvery(DiskIo.SAMPLE_INTERVAL, sample);
     }

@@ -6,6 +6,7 @@ import io.tidemark.model.internal.CleanupPause;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,10 +17,13 @@ public final class PausedCleanup implements HealthCheck {
     private static final long OVERDUE_NS = Duration.ofDays(1).toNanos();
 
     private final LongSupplier monotonicNs;
+    private final BooleanSupplier hasOlderBrokers;
     private volatile OptionalLong sinceNs = OptionalLong.empty();
 
-    public PausedCleanup(LongSupplier monotonicNs) {
+    /** @param hasOlderBrokers whether a running broker is of a release that does not know the pause */
+    public PausedCleanup(LongSupplier monotonicNs, BooleanSupplier hasOlderBrokers) {
         this.monotonicNs = monotonicNs;
+        this.hasOlderBrokers = hasOlderBrokers;
     }
 
     /** After each push, on its loop. */
@@ -38,11 +42,15 @@ public final class PausedCleanup implements HealthCheck {
             return List.of();
         }
         boolean isOverdue = monotonicNs.getAsLong() - since.getAsLong() > OVERDUE_NS;
+        String exception = hasOlderBrokers.getAsBoolean()
+                ? " Some brokers run an older release, which ignores the pause and still deletes."
+                : "";
         return List.of(new Finding(
                 isOverdue ? Finding.Kind.CLEANUP_OVERDUE : Finding.Kind.CLEANUP_PAUSED,
                 CleanupPause.KEY,
                 "retention and compaction " + (isOverdue ? "have been paused for more than a day" : "are paused")
-                        + ", so the disks fill. If ZooKeeper was restored, repeat the changes of settings since its"
+                        + ", so the disks fill." + exception
+                        + " If ZooKeeper was restored, repeat the changes of settings since its"
                         + " backup; then run: " + CleanupPause.END_COMMAND));
     }
 }

@@ -14,7 +14,8 @@ final class PausedCleanupTest {
     private static final BrokerPolicy PAUSED = CleanupPause.addedTo(BrokerPolicy.NONE);
 
     private long nowNs;
-    private final PausedCleanup check = new PausedCleanup(() -> nowNs);
+    private boolean hasOlderBrokers;
+    private final PausedCleanup check = new PausedCleanup(() -> nowNs, () -> hasOlderBrokers);
 
     @Test
     void shouldCountADayFromTheStartOfEachPause() {
@@ -23,6 +24,16 @@ final class PausedCleanupTest {
         assertThat(after(PAUSED, 2)).containsExactly(Finding.Kind.CLEANUP_OVERDUE);
         assertThat(after(BrokerPolicy.NONE, 0)).isEmpty();
         assertThat(after(PAUSED, 1)).containsExactly(Finding.Kind.CLEANUP_PAUSED);
+    }
+
+    @Test
+    void shouldSayThatOlderBrokersStillDelete() {
+        check.observe(PAUSED);
+        assertThat(check.findings()).singleElement().asString().doesNotContain("older release");
+
+        hasOlderBrokers = true;
+
+        assertThat(check.findings()).singleElement().asString().contains("older release, which ignores the pause");
     }
 
     private List<Finding.Kind> after(BrokerPolicy pushed, int hours) {
