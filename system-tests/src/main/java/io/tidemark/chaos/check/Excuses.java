@@ -80,6 +80,11 @@ record Excuses(List<FaultSpan> faults) {
                         && overlaps(fault, fromNanos, toNanos));
     }
 
+    boolean wasRestoredBetween(long fromNanos, long toNanos) {
+        return faults.stream()
+                .anyMatch(fault -> fault.nemesis().equals("zookeeper-restore") && overlaps(fault, fromNanos, toNanos));
+    }
+
     boolean hadFailingDiskAt(Host host, long timeNanos) {
         return struck(host, FaultSpan.Harm.FAILING_DISK).anyMatch(fault -> overlaps(fault, timeNanos, timeNanos));
     }

@@ -5,6 +5,7 @@ import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.model.internal.CleanupPause;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,10 @@ final class ProcessCheck {
             "storage failure|KafkaStorageException|IOException|FileSystemException|may still claim|could not be marked as failed");
     private static final Pattern OF_DAMAGE = Pattern.compile(
             "damaged|was (cut|truncated) below|cannot be cleaned|does not say to which topic it belongs|has no readable topic id");
+    /** With this an older release tells the operator that it does not obey the pause after a restore. */
+    private static final String SKIPPED_PAUSE =
+            "does not understand the settings [" + CleanupPause.KEY + "] of the cluster";
+
     private static final Pattern START = Pattern.compile(Recording.PROCESS_START + "(\\d{1,18})");
 
     /** The highest number of a log's rolled parts, which is the oldest. */
@@ -45,6 +50,7 @@ final class ProcessCheck {
 
     private final RunFolder folder;
     private final Excuses excuses;
+    private final boolean hasOlderRelease;
     private final Repairs repairs;
     private final List<ProcessExit> ends;
 
@@ -54,9 +60,10 @@ final class ProcessCheck {
         static final long UNKNOWN = -1;
     }
 
-    ProcessCheck(RunFolder folder, Excuses excuses) {
+    ProcessCheck(RunFolder folder, Excuses excuses, boolean hasOlderRelease) {
         this.folder = folder;
         this.excuses = excuses;
+        this.hasOlderRelease = hasOlderRelease;
         // An entry has the time at which its process started, so a repair is all that one process cuts.
         this.repairs = new Repairs(excuses, Duration.ZERO);
         this.ends = folder.exits();
@@ -97,6 +104,9 @@ final class ProcessCheck {
         long latestStartNanos = life.startNanos() == Life.UNKNOWN ? Long.MAX_VALUE : life.startNanos();
         if (CUT.matcher(entry).lookingAt()) {
             return repairs.claim(life.host(), entry, latestStartNanos);
+        }
+        if (entry.contains(SKIPPED_PAUSE)) {
+            return hasOlderRelease && excuses.wasRestoredBetween(life.startNanos(), life.endNanos());
         }
         return (OF_FAILING_DISK.matcher(entry).find()
                         && excuses.livedOnFailingDisk(life.host(), life.startNanos(), life.endNanos()))

@@ -331,7 +331,7 @@ public final class RunCheck {
     /** An interrupt leaves the faults in force unrecorded, and the brokers are killed after it: then nobody can be blamed. */
     private void checkProcesses() {
         Excuses excuses = new Excuses(faults);
-        ProcessCheck processes = new ProcessCheck(folder, excuses);
+        ProcessCheck processes = new ProcessCheck(folder, excuses, run.hasTwoVersions());
         List<Host> logged = brokersWith(folder::log);
         Stream.of(
                         samples.highWatermarks(excuses).allowedIf(mayLose()),

@@ -416,6 +416,26 @@ final class RunCheckTest {
                 .containsExactlyInAnyOrder("before", "after");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "true,zookeeper-restore,log.cleanup.paused,1",
+        "false,zookeeper-restore,log.cleanup.paused,2",
+        "true,kill,log.cleanup.paused,2",
+        "true,zookeeper-restore,log.retention.ms,2"
+    })
+    void shouldExcuseOnlyAnOlderReleaseThatSkipsThePauseOfARestore(
+            boolean hasOlderRelease, String nemesis, String key, int illegal) throws IOException {
+        String entry = "ERROR this version does not understand the settings [" + key + "] of the cluster";
+        process(entry);
+        run.fault(nemesis, TWO, Harm.NONE);
+        process(entry);
+        run.finish();
+
+        ProcessCheck check = new ProcessCheck(run.folder, new Excuses(run.folder.faults()), hasOlderRelease);
+
+        assertThat(check.logErrors(List.of(ONE)).illegal()).isEqualTo(illegal);
+    }
+
     // Fails if: the process that the heal of a read-only disk starts is taken to have met the fault.
     @Test
     void shouldNotExcuseTheProcessThatAHealStarts() {
