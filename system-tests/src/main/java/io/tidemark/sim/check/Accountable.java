@@ -110,6 +110,10 @@ final class Accountable {
             this.members = members;
         }
 
+        private boolean mayBeUnseen() {
+            return excused || isGivenUp || wasWithheld;
+        }
+
         /** A batch that was compacted before it was copied may have no record that contradicts what is written in its place. */
         private boolean isLostFor(BatchMark other) {
             boolean isOtherBatch = batch.records().isEmpty() || !other.records().isEmpty();
@@ -421,13 +425,17 @@ final class Accountable {
      * taken since: a cleaner cannot be undone.
      */
     BatchMark stillOwed(int index) {
+        return notSuperseded(index, later -> later.excused || later.isGivenUp);
+    }
+
+    private BatchMark notSuperseded(int index, Predicate<Entry> isMissing) {
         BatchMark batch = batch(index);
         if (cleanup == Cleanup.DELETE) {
             return batch;
         }
         List<RecordMark> owed = new ArrayList<>(batch.records());
         Stream<RecordMark> excused = inOrder.subList(index + 1, inOrder.size()).stream()
-                .filter(later -> later.excused || later.isGivenUp)
+                .filter(isMissing)
                 .flatMap(later -> later.batch.records().stream());
         Stream.concat(excused, overruled.stream())
                 .forEach(lost -> owed.removeIf(
@@ -436,15 +444,15 @@ final class Accountable {
         return withRecords(batch, owed);
     }
 
-    /** The committed records that any replica may lack: those that are excused, and those that {@link #stillOwed} leaves out. */
+    /** The committed records that a reader may have missed, and those that compaction was free to remove for one of them. */
     List<RecordMark> notOwed() {
         List<RecordMark> gone = new ArrayList<>(overruled);
         gone.removeIf(this::isCommitted);
         if (excusedBatches > 0 || wasTruncated() || !overruled.isEmpty()) {
             for (int index = 0; index < size(); index++) {
-                List<RecordMark> owed = isExcused(index) || inOrder.get(index).wasWithheld
+                List<RecordMark> owed = inOrder.get(index).mayBeUnseen()
                         ? List.of()
-                        : stillOwed(index).records();
+                        : notSuperseded(index, Entry::mayBeUnseen).records();
                 batch(index).records().stream()
                         .filter(record -> !owed.contains(record))
                         .forEach(gone::add);
@@ -490,9 +498,7 @@ final class Accountable {
 
     /** Whether disasters have excused the record with that value, or a truncation has given it up. */
     boolean isExcused(long offset, String value) {
-        return inOrder.stream()
-                .filter(entry -> entry.excused || entry.isGivenUp || entry.wasWithheld)
-                .anyMatch(entry -> entry.batch.holds(offset, value));
+        return inOrder.stream().filter(Entry::mayBeUnseen).anyMatch(entry -> entry.batch.holds(offset, value));
     }
 
     /** How many batches disasters have excused. */
