@@ -8,6 +8,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.deletion.DeleteRecords;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
+import io.tidemark.replication.internal.tier.TierTerm;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.server.api.Caller;
@@ -44,8 +45,15 @@ final class Probe {
      * A response, and the replica's offsets when it was given.
      *
      * @param end of what the isolation level allows; -1 without a replica
+     * @param generation of the replica's tier; 0 without one
      */
-    record Fetched(ErrorCode error, List<BatchMark> batches, List<AbortedTxn> aborted, long localStart, long end) {
+    record Fetched(
+            ErrorCode error,
+            List<BatchMark> batches,
+            List<AbortedTxn> aborted,
+            long localStart,
+            long end,
+            int generation) {
         long nextOffset() {
             return batches.get(batches.size() - 1).lastOffset() + 1;
         }
@@ -95,7 +103,10 @@ final class Probe {
                 LogContents.marks(result.batches()),
                 result.aborted(),
                 replica.map(each -> each.log().startOffset()).orElse(0L),
-                replica.map(each -> each.view().endOffset(fetch.isolation)).orElse(-1L));
+                replica.map(each -> each.view().endOffset(fetch.isolation)).orElse(-1L),
+                replica.flatMap(each -> each.tier().term())
+                        .map(TierTerm::generation)
+                        .orElse(0));
     }
 
     void lookUp(OffsetQuery query, Consumer<OffsetLookup.@Nullable Found> callback) {

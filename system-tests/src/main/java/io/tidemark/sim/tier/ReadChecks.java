@@ -40,7 +40,7 @@ final class ReadChecks {
         }
         if (fetched.error() == ErrorCode.CORRUPT_MESSAGE
                 && fetch.offset() < fetched.localStart()
-                && fetch.offset() >= log.stored().lostEnd()) {
+                && fetch.offset() >= log.stored().lostEnd(fetched.generation())) {
             throw TierRule.R6.violation(what + " finds damage in the tier");
         }
         checkBatches(what, fetch.offset(), fetched);

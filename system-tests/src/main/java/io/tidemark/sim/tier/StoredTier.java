@@ -40,6 +40,7 @@ final class StoredTier {
     private final Counts counts;
     private final Excuses excuses;
     private final LostObjects lost;
+    private final SortedMap<Integer, Long> lostEndOfPurged = new TreeMap<>();
 
     /** By key, so that lost parts are checked too. */
     private final SortedMap<String, ByteBuffer> everPut = new TreeMap<>();
@@ -166,6 +167,11 @@ final class StoredTier {
         return lostEnd;
     }
 
+    /** The same for a replica in that generation, which may not have heard of a purge. */
+    long lostEnd(int generation) {
+        return Math.max(lostEnd, lostEndOfPurged.getOrDefault(generation, 0L));
+    }
+
     /** The highest end of those manifests. Up to there replicas may have evicted before anybody could notice the loss. */
     long unsoundEnd() {
         return unsoundEnd;
@@ -220,6 +226,7 @@ final class StoredTier {
         }
         if (head == null || name.compareTo(head.name()) > 0) {
             if (manifest.closed() && !lost.outranks(name)) {
+                lostEndOfPurged.merge(generationOf(manifest), lostEnd, Math::max);
                 isLost = false;
                 isReattached = false;
                 lostEnd = 0;
