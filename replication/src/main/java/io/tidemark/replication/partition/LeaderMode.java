@@ -46,12 +46,15 @@ enum LeaderMode {
         return this != OWN;
     }
 
-    /** Whether the batch at the offset may be a copy, now or once it is written. */
-    boolean mayHaveCopyAt(long offset, long epochStartOffset) {
+    /**
+     * Whether an end at the offset is given the epoch before it (M7). The next batch may be a copy, or, until the leader has committed one
+     * of its own, an earlier leader's that wins the next election.
+     */
+    boolean mayPrecedeLowerEpoch(long offset, long epochStartOffset) {
         return switch (this) {
             case OWN -> false;
             case MIRROR -> true;
-            case SWITCHED -> offset < epochStartOffset;
+            case SWITCHED -> offset <= epochStartOffset;
         };
     }
 }

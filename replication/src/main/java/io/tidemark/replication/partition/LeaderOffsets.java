@@ -51,12 +51,12 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, LeaderMode m
 
     /** A copied batch is of a lower epoch than its leader's, so a client that began in the leader's would see its epoch fall. */
     private OffsetLookup end(long offset, long epochStartOffset) {
-        boolean mayPrecedeCopy = mode.mayHaveCopyAt(offset, epochStartOffset);
+        boolean mayFall = mode.mayPrecedeLowerEpoch(offset, epochStartOffset);
         return new OffsetLookup.Found(
                 offset,
                 view.leaderEpoch(),
                 -1,
-                mayPrecedeCopy ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
+                mayFall ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
     }
 
     private OffsetLookup notAvailable() {

@@ -23,10 +23,10 @@ final class LeaderModeTest {
                 .isEqualTo(expected);
     }
 
-    // Fails if: LeaderMode.mayHaveCopyAt takes the first batch of a switched leader's epoch for a copy
+    // Fails if: LeaderMode.mayPrecedeLowerEpoch trusts an epoch without a committed batch
     @ParameterizedTest
-    @CsvSource({"OWN, 9, false", "MIRROR, 9, true", "MIRROR, 10, true", "SWITCHED, 9, true", "SWITCHED, 10, false"})
+    @CsvSource({"OWN, 9, false", "MIRROR, 9, true", "MIRROR, 10, true", "SWITCHED, 9, true", "SWITCHED, 10, true", "SWITCHED, 11, false"})
     void shouldKnowWhereCopiesMayBeWhenTheEpochStartsAtTen(LeaderMode mode, long offset, boolean expected) {
-        assertThat(mode.mayHaveCopyAt(offset, 10)).isEqualTo(expected);
+        assertThat(mode.mayPrecedeLowerEpoch(offset, 10)).isEqualTo(expected);
     }
 }
