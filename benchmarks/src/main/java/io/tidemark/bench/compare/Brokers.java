@@ -104,6 +104,10 @@ public final class Brokers {
         return Files.readString(tool.output("command"));
     }
 
+    public List<Long> pids() {
+        return List.copyOf(contender.brokerPids().values());
+    }
+
     /** The processor time that all brokers have used since they started. */
     public Duration cpu() {
         return contender.brokerPids().values().stream()
