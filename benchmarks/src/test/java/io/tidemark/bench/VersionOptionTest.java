@@ -3,6 +3,7 @@ package io.tidemark.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.bench.compare.Compare;
+import io.tidemark.bench.costs.CostCompare;
 import io.tidemark.bench.flood.FloodCompare;
 import io.tidemark.bench.groups.GroupCompare;
 import io.tidemark.bench.logs.LogCompare;
@@ -23,6 +24,7 @@ final class VersionOptionTest {
     @ValueSource(
             classes = {
                 Compare.class,
+                CostCompare.class,
                 FloodCompare.class,
                 GroupCompare.class,
                 LogCompare.class,

@@ -1,0 +1,2 @@
+/** What one request costs the brokers of Kafka and Tidemark, in counts: {@code benchmarks/costs}. */
+package io.tidemark.bench.costs;
