@@ -108,14 +108,17 @@ public final class DiskFiles implements Files {
         }
     }
 
+    /** Finding a path's {@code FileStore} reads the table of mounts, so that only tells a full disk from an error, which are both 0. */
     @Override
     public long freeSpaceBytes(Path path) throws IOException {
-        return java.nio.file.Files.getFileStore(path).getUsableSpace();
+        long bytes = path.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : java.nio.file.Files.getFileStore(path).getUsableSpace();
     }
 
     @Override
     public long totalSpaceBytes(Path path) throws IOException {
-        return java.nio.file.Files.getFileStore(path).getTotalSpace();
+        long bytes = path.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : java.nio.file.Files.getFileStore(path).getTotalSpace();
     }
 
     @Override

@@ -9,6 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 final class DiskFilesTest extends FilesContractTest {
     @Override
@@ -61,6 +63,21 @@ final class DiskFilesTest extends FilesContractTest {
                 assertThat(content.getInt()).isEqualTo(i);
             }
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldMeasureSpaceWithoutReadingTheTableOfMounts() throws IOException {
+        files.createDirectory(path("dir"));
+
+        assertThat(ThreadCalls.of(() -> files.freeSpaceBytes(path("dir")))).isZero();
+        assertThat(ThreadCalls.of(() -> files.totalSpaceBytes(path("dir")))).isZero();
+    }
+
+    @Test
+    void shouldNotTakeAMissingDirectoryForAFullOne() {
+        assertThatThrownBy(() -> files.freeSpaceBytes(path("missing"))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> files.totalSpaceBytes(path("missing"))).isInstanceOf(IOException.class);
     }
 
     @Test
