@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -28,16 +29,22 @@ public final class DiskFiles implements Files {
     private static final Set<Path> LOCKED_BY_THIS_PROCESS = ConcurrentHashMap.newKeySet();
 
     private final DescriptorWait descriptors = new DescriptorWait(pause -> LockSupport.parkNanos(pause.toNanos()));
+    private volatile Semaphore appendDescriptors = new Semaphore(0);
+
+    /** Lets so many of the files that are opened from now on have a second descriptor, for faster appends. Not part of the API. */
+    public void allowAppendDescriptors(int count) {
+        appendDescriptors = new Semaphore(count);
+    }
 
     @Override
     public FileHandle openForRead(Path file) throws IOException {
-        return new DiskHandle(file, open(file, StandardOpenOption.READ));
+        return new DiskHandle(file, open(file, StandardOpenOption.READ), null);
     }
 
     @Override
     public FileHandle openForAppend(Path file) throws IOException {
-        return new DiskHandle(
-                file, open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
+        FileChannel channel = open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+        return new DiskHandle(file, channel, AppendDescriptor.of(file, appendDescriptors));
     }
 
     private FileChannel open(Path file, StandardOpenOption... options) throws IOException {

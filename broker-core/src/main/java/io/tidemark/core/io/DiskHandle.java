@@ -27,23 +27,25 @@ final class DiskHandle implements FileHandle {
     private final Path path;
     private final FileChannel channel;
     private final StripedWrites overwrites;
+    private final @Nullable AppendDescriptor appends;
 
-    /** Where the channel stands: the end of the file as of this handle's last write. Used by the one writer only. */
+    /** Where the channel stands, while appends use it: the end of the file as of this handle's last write. Used by the one writer only. */
     private long writePosition;
 
-    DiskHandle(Path path, FileChannel channel) {
+    DiskHandle(Path path, FileChannel channel, @Nullable AppendDescriptor appends) {
         this.path = path;
         this.channel = channel;
+        this.appends = appends;
         this.overwrites = new StripedWrites(path, channel, OVERWRITE_STRIPES);
     }
 
     @Override
     public void append(ByteBuffer... buffers) throws IOException {
         try {
-            moveToEnd();
+            FileChannel target = atEnd();
             for (ByteBuffer buffer : buffers) {
                 while (buffer.hasRemaining()) {
-                    writePosition += writeSome(buffer);
+                    writePosition += writeSome(target, buffer);
                 }
             }
         } catch (NonWritableChannelException e) {
@@ -54,23 +56,28 @@ final class DiskHandle implements FileHandle {
     }
 
     /** Another handle may have cut or extended the file; writing at a stale position would leave a hole. */
-    private void moveToEnd() throws IOException {
+    private FileChannel atEnd() throws IOException {
+        FileChannel appending = appends == null ? null : appends.forAppend();
+        if (appending != null) {
+            return appending;
+        }
         // Not by the size: since Linux 6.13, whoever asks for that makes the next write update the inode's timestamps.
         boolean isAtEnd = writePosition > 0 && channel.read(ByteBuffer.allocate(2), writePosition - 1) == 1;
         if (!isAtEnd) {
             writePosition = channel.size();
             channel.position(writePosition);
         }
+        return channel;
     }
 
-    private int writeSome(ByteBuffer source) throws IOException {
+    private static int writeSome(FileChannel target, ByteBuffer source) throws IOException {
         ReusedBuffer piece = borrowFor(source);
         if (piece == null) {
-            return writeAsItIs(source);
+            return writeAsItIs(target, source);
         }
         try {
             ByteBuffer direct = piece.bytes();
-            int written = progress(channel.write(direct.put(0, source, source.position(), direct.limit())));
+            int written = progress(target.write(direct.put(0, source, source.position(), direct.limit())));
             source.position(source.position() + written);
             return written;
         } finally {
@@ -85,10 +92,10 @@ final class DiskHandle implements FileHandle {
                 : FileBuffers.acquire(Math.min(buffer.remaining(), PIECE_BYTES));
     }
 
-    private int writeAsItIs(ByteBuffer source) throws IOException {
+    private static int writeAsItIs(FileChannel target, ByteBuffer source) throws IOException {
         int limit = limitToPiece(source);
         try {
-            return progress(channel.write(source));
+            return progress(target.write(source));
         } finally {
             source.limit(limit);
         }
@@ -204,8 +211,11 @@ final class DiskHandle implements FileHandle {
 
     @Override
     public void close() throws IOException {
-        try (channel) {
-            overwrites.close();
+        try (channel;
+                overwrites) {
+            if (appends != null) {
+                appends.close();
+            }
         } catch (IOException e) {
             throw named("close", e);
         }

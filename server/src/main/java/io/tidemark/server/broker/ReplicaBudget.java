@@ -52,13 +52,27 @@ public record ReplicaBudget(
                 heapBytes);
     }
 
+    /** Busy files that may have a second descriptor: as many as no log can need, or else an eighth of {@link #idleFiles}. */
+    public int appendFiles() {
+        return Math.max(spareFiles(), idleFiles / 8);
+    }
+
+    /** What {@link #appendFiles} leaves of {@link #idleFiles}. */
+    int sealedFiles() {
+        return idleFiles - (appendFiles() - spareFiles());
+    }
+
+    private int spareFiles() {
+        return Math.max(0, activeFiles - maxLogs);
+    }
+
     /** The settings with these bounds. */
     LogDirectories.Settings bound(LogDirectories.Settings settings) {
         return new LogDirectories.Settings(
                 settings.paths(),
                 settings.defaults(),
                 settings.recordingPeriod(),
-                idleFiles,
+                sealedFiles(),
                 mappings,
                 settings.rules(),
                 activeFiles,

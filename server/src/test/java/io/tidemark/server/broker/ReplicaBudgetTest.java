@@ -35,6 +35,19 @@ final class ReplicaBudgetTest {
     }
 
     @Test
+    void shouldTakeSecondDescriptorsFromSealedSegmentsOnlyIfNoneAreSpare() {
+        assertThat(ReplicaBudget.of(20_000, 65_530, GIB, 0))
+                .returns(125, ReplicaBudget::appendFiles)
+                .returns(875, ReplicaBudget::sealedFiles);
+        assertThat(ReplicaBudget.of(100_000, 65_530, GIB, 0))
+                .returns(8_208, ReplicaBudget::appendFiles)
+                .returns(1_000, ReplicaBudget::sealedFiles);
+        assertThat(ReplicaBudget.of(16, 65_530, GIB, 0))
+                .returns(0, ReplicaBudget::appendFiles)
+                .returns(1, ReplicaBudget::sealedFiles);
+    }
+
+    @Test
     void shouldBeBoundByHeapAndMemoryMapsToo() {
         ReplicaBudget budget = ReplicaBudget.of(Long.MAX_VALUE, 2_000, GIB, 0);
 
