@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * through the disk's queue: hundreds of milliseconds behind a discard or a flush. A store into a mapping takes it only
  * to make a clean page dirty, and {@code sync} waits with it only for a page that is dirty again.
  *
- * <p>The kernel makes that store, as a read from a pipe into the mapping. If Java made it, a failing disk would be an {@link
+ * <p>The kernel makes that store ({@link KernelCopy}). If Java made it, a failing disk would be an {@link
  * InternalError} at some later point, and a page fault would hold up every thread's next safepoint.
  *
  * <p>Thread-safe.
@@ -25,12 +24,11 @@ import org.slf4j.LoggerFactory;
 final class MappedWrites implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(MappedWrites.class);
 
-    /** What any pipe takes without a reader: {@code PIPE_BUF} of POSIX. */
-    private static final int MAX_BYTES = 512;
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     private final Path path;
     private final FileChannel file;
-    private @Nullable Pipe pipe;
+    private @Nullable KernelCopy kernel;
     private @Nullable ByteBuffer mapping;
     private boolean closed;
 
@@ -47,7 +45,7 @@ final class MappedWrites implements Closeable {
      */
     synchronized boolean tryWrite(ByteBuffer source, long position) throws IOException {
         long end = position + source.remaining();
-        if (closed || source.remaining() > MAX_BYTES || end > Integer.MAX_VALUE) {
+        if (closed || source.remaining() > KernelCopy.MAX_BYTES || end > Integer.MAX_VALUE) {
             return false;
         }
         try {
@@ -55,7 +53,7 @@ final class MappedWrites implements Closeable {
             if (mapped.limit() < end) {
                 return false;
             }
-            copy(source.duplicate(), mapped.slice((int) position, source.remaining()));
+            copy(source, mapped.slice((int) position, source.remaining()));
             return true;
         } catch (IOException e) {
             LOG.warn("cannot write to {} through a memory mapping; falling back to plain writes", path, e);
@@ -75,11 +73,10 @@ final class MappedWrites implements Closeable {
     }
 
     private void copy(ByteBuffer source, ByteBuffer target) throws IOException {
-        Pipe through = pipe == null ? Pipe.open() : pipe;
-        pipe = through;
-        if (through.sink().write(source) != target.remaining()
-                || through.source().read(target) != target.limit()) {
-            throw new IOException("a pipe transferred only part of " + target.limit() + " bytes");
+        KernelCopy open = kernel == null ? KernelCopy.open(SHARED_MEMORY) : kernel;
+        kernel = open;
+        if (open.copy(source, target) != target.limit()) {
+            throw new IOException("the kernel copied only part of " + target.limit() + " bytes");
         }
     }
 
@@ -96,13 +93,10 @@ final class MappedWrites implements Closeable {
     public synchronized void close() throws IOException {
         closed = true;
         unmap();
-        Pipe open = pipe;
+        KernelCopy open = kernel;
+        kernel = null;
         if (open != null) {
-            try {
-                open.sink().close();
-            } finally {
-                open.source().close();
-            }
+            open.close();
         }
     }
 }

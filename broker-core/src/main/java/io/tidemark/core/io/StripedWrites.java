@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Several {@link MappedWrites} of one file. Each append to any log of a directory overwrites a few bytes of the same file, with two system
- * calls, so one lock around them would limit the appends of all threads together. Thread-safe.
+ * Several {@link MappedWrites} of one file. Each append to any log of a directory overwrites a few bytes of the same file, with a system
+ * call, so one lock around it would limit the appends of all threads together. Thread-safe.
  */
 final class StripedWrites implements Closeable {
     private final Path path;
