@@ -98,7 +98,8 @@ final class MarksInOrder implements Invariant {
             // The other checks see to it that nothing below the reset's offset is lost.
             orderedCuts.put(life, mirror.cutsBelowHighWatermark());
         }
-        if (mirror.cutsBelowHighWatermark() > orderedCuts.getOrDefault(life, 0L) && !mirror.wasDamaged()) {
+        long allowed = orderedCuts.getOrDefault(life, 0L) + (mirror.wasTornBelowStart() ? 1 : 0);
+        if (mirror.cutsBelowHighWatermark() > allowed && !mirror.wasDamaged()) {
             throw violation("I1", mirror, "cut its log below its high watermark after clean elections");
         }
     }

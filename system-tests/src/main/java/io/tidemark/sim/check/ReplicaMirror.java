@@ -47,6 +47,7 @@ public final class ReplicaMirror {
     private long damagedFrom = Long.MAX_VALUE;
 
     private boolean wasDamaged;
+    private boolean wasTornBelowStart;
     private long restarts;
     private boolean hasJustRestarted;
 
@@ -164,6 +165,16 @@ public final class ReplicaMirror {
     /** Whether that ever happened: such a replica may leave both sets, and cut what was committed. */
     boolean wasDamaged() {
         return wasDamaged;
+    }
+
+    /** It has started after a disaster, and ends where that committed batch does. */
+    void recoveredUpTo(BatchMark committed) {
+        wasTornBelowStart |= startOffset() == logEnd() && !endsBeforeEpoch(0) && endsBeforeEpoch(committed.epoch());
+    }
+
+    /** Whether a power loss has left it empty, with too early a last epoch. It then restarts where that epoch ends, and removes no record. */
+    boolean wasTornBelowStart() {
+        return wasTornBelowStart;
     }
 
     /** Whether its process has begun to empty it in the last event, because it had missed deletions. */

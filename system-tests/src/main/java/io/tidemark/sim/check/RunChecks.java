@@ -560,6 +560,9 @@ public final class RunChecks {
             disasters.settled(brokerId);
             accountable.forEach((partition, each) -> {
                 ReplicaMirror mirror = mirrors.of(partition, brokerId);
+                if (mirror != null) {
+                    each.at(mirror.logEnd() - 1).ifPresent(mirror::recoveredUpTo);
+                }
                 each.destroyed(
                         brokerId,
                         batch -> (mirror == null || mirror.endsBeforeEpoch(batch.epoch()) || lacks(mirror, batch))
