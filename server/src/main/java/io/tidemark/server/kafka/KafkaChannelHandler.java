@@ -42,7 +42,11 @@ final class KafkaChannelHandler extends ChannelInboundHandlerAdapter {
             handler.setCloseNotifyFlushTimeoutMillis(TLS_CLOSE_MS);
             channel.pipeline().addLast(handler);
         });
-        channel.pipeline().addLast(new KafkaChannelHandler(channel, context, security));
+        KafkaChannelHandler requests = new KafkaChannelHandler(channel, context, security);
+        if (security.tls().isEmpty()) {
+            channel.config().setRecvByteBufAllocator(new FrameReads(requests.transport));
+        }
+        channel.pipeline().addLast(requests);
     }
 
     @Override
