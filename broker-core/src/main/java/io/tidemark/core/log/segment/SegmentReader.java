@@ -37,6 +37,9 @@ final class SegmentReader {
     /** Last offset of the batch in front of the target, as far as it was passed on the way. */
     private long before = BatchCheck.UNKNOWN;
 
+    /** If the read may meet its bound in this segment: a position that the index places at or before it. */
+    private int boundNotBefore;
+
     /** @param base of the segment: no offset in it is below */
     SegmentReader(FileHandle file, long base, SegmentRequest request, ReadLease lease) {
         this.file = file;
@@ -49,6 +52,10 @@ final class SegmentReader {
 
     /** As {@link #read(OffsetIndex.Hint)}; what reads well from the front only was not found by the index: that is ignored from then on. */
     SegmentRead read(OffsetIndex.Hint indexed, SegmentIndexes indexes) throws IOException {
+        if (mayMeetBound() && request.maxBytes() > SMALL_PIECE_BYTES) {
+            OffsetIndex.Hint bound = indexes.lookup(request.boundOffset());
+            boundNotBefore = bound == null ? 0 : bound.position();
+        }
         try {
             return read(indexed);
         } catch (InvalidBatchException e) {
@@ -84,6 +91,7 @@ final class SegmentReader {
         long wanted = Math.max(RecordBatch.HEADER_BYTES, (long) leadEnd - start + request.maxBytes());
         int sizeBytes = (int) Math.min(wanted, request.availableBytes() - start);
         try (PiecewiseRead bytes = new PiecewiseRead(file, start, sizeBytes, pieceBytes(), lease)) {
+            bytes.upTo(Math.min(sizeBytes, boundNotBefore - start));
             return answerIn(bytes, start == hint.position() ? hint.lastOffset() : OffsetIndex.Hint.NO_ENTRY);
         }
     }
@@ -100,7 +108,11 @@ final class SegmentReader {
 
     /** Large pieces are faster, unless the read may meet its bound in this segment: what lies behind is copied in vain. */
     private int pieceBytes() {
-        return request.boundOffset() < request.checks().upperOffset() ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
+        return mayMeetBound() ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
+    }
+
+    private boolean mayMeetBound() {
+        return request.boundOffset() < request.checks().upperOffset();
     }
 
     /** As {@link #locate}. Mostly the index points to the batch in front of the target, and the next entry to the target. */
