@@ -200,6 +200,10 @@ final class LogReader {
                 return new Corrupt(ahead);
             }
             SegmentRequest asked = segmentRequest(view, segment, request, ahead);
+            SegmentRead range = segment.ranges().check(asked, request.lease());
+            if (range != null) {
+                return new Data(range.batches(), segment.startPosition() + range.position(), view.startOffset(), end);
+            }
             SegmentRead found;
             try {
                 found = segment.read(asked, request.lease());

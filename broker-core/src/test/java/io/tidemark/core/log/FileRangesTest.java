@@ -196,8 +196,64 @@ final class FileRangesTest {
         assertThat(pool.leasedBytes()).isPositive().isEqualTo(oneBlockBytes);
     }
 
+    /** The pool has no block of that size, so a copy would go to the heap. */
     @Test
-    void shouldReturnWhatACopyWouldHold() throws IOException {
+    void shouldCheckALargeRangeInOneBlock() throws IOException {
+        sealOneSegment();
+
+        FileRange range = range(3, 90);
+
+        assertThat(deliver(range)).isEqualTo(copy(3, 90));
+        assertThat(pool.misses()).isZero();
+        assertThat(pool.leasedBytes()).isBetween(1L << 20, 2L << 20);
+        scheduler.advance(FileRange.MAX_CHECK_AGE);
+        assertThat(range.isCheckExpired()).isTrue();
+    }
+
+    /** Batch 20 lies across the end of the first block. */
+    @Test
+    void shouldEndALargeRangeBeforeAnyFlippedByte() throws IOException {
+        sealOneSegment();
+        for (int i = 0; i <= RecordBatch.HEADER_BYTES; i++) {
+            int position = 20 * BATCH_BYTES + (i < RecordBatch.HEADER_BYTES ? i : BATCH_BYTES - 1);
+            flip(position);
+
+            assertThat(range(0, 30).sizeBytes()).as("position %d", position).isEqualTo(20 * BATCH_BYTES);
+
+            lease.release();
+            flip(position);
+        }
+    }
+
+    /** In the base offset, the length, the leader epoch and a record. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 11, 15, 1_000})
+    void shouldRefuseALargeRangeThatBeginsWithDamage(int positionInBatch) throws IOException {
+        sealOneSegment();
+        range(20, 30);
+
+        flip(20 * BATCH_BYTES + positionInBatch);
+
+        assertThat(read(20, 2 << 20, ReadRequest.TO_END, lease)).isInstanceOf(ReadResult.Corrupt.class);
+    }
+
+    @Test
+    void shouldEndALargeRangeWithinASealedFileThatWasTruncated() throws IOException {
+        sealOneSegment();
+        ByteBuffer intact = copy(0, 49);
+        try (FileChannel file = FileChannel.open(file(), WRITE)) {
+            file.truncate(50 * BATCH_BYTES - 1);
+        }
+
+        FileRange range = range(0, 90);
+
+        assertThat(deliver(range)).isEqualTo(intact.slice(0, range.sizeBytes()));
+        assertThat(read(49, 2 << 20, ReadRequest.TO_END, lease)).isInstanceOf(ReadResult.Corrupt.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1 << 20, 3 << 20})
+    void shouldReturnWhatACopyWouldHold(int mostBytes) throws IOException {
         long seed = Long.getLong("tidemark.seed", 43);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
@@ -208,7 +264,7 @@ final class FileRangesTest {
         int ranges = 0;
         for (int i = 0; i < 200; i++) {
             long offset = random.nextLong(log.end().offset());
-            int maxBytes = random.nextInt(1 << 20);
+            int maxBytes = random.nextInt(mostBytes);
             long limit = offset + random.nextInt(100);
             ReadResult.Data expected = (ReadResult.Data) read(offset, maxBytes, limit, ReadLease.NONE);
 

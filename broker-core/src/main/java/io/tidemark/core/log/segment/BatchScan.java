@@ -38,11 +38,18 @@ public final class BatchScan {
      * @param windowBytes size of the buffer, at least a header
      */
     public BatchScan(FileHandle file, int start, int limit, int windowBytes) {
+        this(
+                file,
+                start,
+                limit,
+                ByteBuffer.allocate(Math.max(Math.min(windowBytes, limit - start), RecordBatch.HEADER_BYTES)));
+    }
+
+    /** The same through the caller's buffer. */
+    BatchScan(FileHandle file, int start, int limit, ByteBuffer window) {
         this.file = file;
         this.limit = limit;
-        int usedBytes = Math.min(windowBytes, limit - start);
-        this.window = ByteBuffer.allocate(Math.max(usedBytes, RecordBatch.HEADER_BYTES))
-                .limit(0);
+        this.window = window.limit(0);
         this.windowStart = start;
         this.position = start;
         this.nextPosition = start;

@@ -69,7 +69,7 @@ final class HeaderWalk {
         return scan.fault() == null && batches.baseOffset() <= request.offset() ? new Found(position, batches) : null;
     }
 
-    private static boolean isIndexed(BatchScan first, long base, OffsetIndex.Hint hint) {
+    static boolean isIndexed(BatchScan first, long base, OffsetIndex.Hint hint) {
         return (hint.position() > 0 || first.header().baseOffset() == base)
                 && (hint.lastOffset() == OffsetIndex.Hint.NO_ENTRY || hint.lastOffset() == first.lastOffset());
     }

@@ -62,6 +62,36 @@ public final class SegmentRanges {
         }
     }
 
+    /** Answers a request that needs a CRC check and exceeds one block with a range. Null if it must be read whole. */
+    public @Nullable SegmentRead check(SegmentRequest request, ReadLease lease) throws IOException {
+        BatchExpectation expected = request.checks().expected();
+        if (expected == null || !lease.ranges().isAllowed() || request.maxBytes() <= CheckedWalk.WINDOW_BYTES) {
+            return null;
+        }
+        OffsetIndex.Hint hint = indexes.lookup(request.offset());
+        if (hint == null || request.availableBytes() - hint.position() <= CheckedWalk.WINDOW_BYTES) {
+            return null;
+        }
+        Held held = hold();
+        if (held == null) {
+            return null;
+        }
+        SegmentRead read = null;
+        try {
+            HeaderWalk.Found found = new CheckedWalk(held.file.resource(), request, new BatchCheck(expected))
+                    .run(files.base(), hint, lease);
+            if (found != null) {
+                read = new SegmentRead(
+                        add(lease.ranges(), held, found.position(), found.batches(), true), found.position());
+            }
+            return read;
+        } finally {
+            if (read == null) {
+                held.release();
+            }
+        }
+    }
+
     /**
      * Replaces the batches that the lease's last read has returned by a range, if it can. The next read then uses their memory again.
      *
