@@ -14,12 +14,14 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.tiering.store.StoreException.Kind;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,38 @@ final class S3OptionsTest {
         } finally {
             tls.stop(0);
         }
+    }
+
+    /** Over plain HTTP the signature takes a third pass, for its SHA-256. */
+    @Test
+    void shouldReadAPutOverHttpsOnlyForItsMd5AndToSendIt() throws IOException, GeneralSecurityException {
+        TestAuthority authority = TestAuthority.in(directory.resolve("ours"));
+        HttpsServer tls = TlsServers.start(authority.broker(1), exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        AtomicInteger passes = new AtomicInteger();
+        Content counted = new Content() {
+            @Override
+            public long sizeBytes() {
+                return 1_000;
+            }
+
+            @Override
+            public Chunks open() {
+                passes.incrementAndGet();
+                return Content.of(ByteBuffer.allocate(1_000)).open();
+            }
+        };
+        try {
+            URI endpoint = URI.create("https://127.0.0.1:" + tls.getAddress().getPort());
+            open(endpoint, trusting(authority.ca())).put("a", counted).join();
+        } finally {
+            tls.stop(0);
+        }
+
+        assertThat(passes).hasValue(2);
     }
 
     @Test
