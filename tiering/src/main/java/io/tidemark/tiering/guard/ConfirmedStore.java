@@ -31,6 +31,11 @@ record ConfirmedStore(ObjectStore store, MarkerWatch watch) implements ObjectSto
     }
 
     @Override
+    public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        return confirmingMiss(store.get(key, position, into));
+    }
+
+    @Override
     public CompletableFuture<List<String>> list(String prefix, String after, int limit) {
         return betweenMarkers(() -> store.list(prefix, after, limit));
     }

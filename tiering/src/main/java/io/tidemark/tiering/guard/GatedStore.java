@@ -25,8 +25,13 @@ record GatedStore(Supplier<CompletableFuture<ObjectStore>> admission) implements
 
     @Override
     public CompletableFuture<Void> get(String key, long position, ByteBuffer into) {
-        ByteBuffer target = into.slice();
-        return admission.get().thenCompose(store -> store.get(key, position, target));
+        return get(key, position, List.of(into));
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        List<ByteBuffer> targets = into.stream().map(ByteBuffer::slice).toList();
+        return admission.get().thenCompose(store -> store.get(key, position, targets));
     }
 
     @Override

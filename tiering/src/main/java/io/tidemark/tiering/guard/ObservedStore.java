@@ -31,7 +31,12 @@ record ObservedStore(ObjectStore store, Operation puts, StoreHealth health, Stor
 
     @Override
     public CompletableFuture<Void> get(String key, long position, ByteBuffer into) {
-        long bytes = into.remaining();
+        return get(key, position, List.of(into));
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        long bytes = into.stream().mapToLong(ByteBuffer::remaining).sum();
         return observe(Operation.GET, () -> store.get(key, position, into), done -> bytes);
     }
 

@@ -60,6 +60,11 @@ final class PutOnceStore implements ObjectStore {
     }
 
     @Override
+    public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        return store.get(key, position, into);
+    }
+
+    @Override
     public CompletableFuture<List<String>> list(String prefix, String after, int limit) {
         return store.list(prefix, after, limit);
     }

@@ -6,7 +6,7 @@ import io.tidemark.tiering.format.Trailer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one get loads, and the key of the cache. Its bytes never change.
+ * What one load gives, and the key of the cache. Its bytes never change.
  *
  * @param block null for the extent's index: a page, or a part's trailer
  */
@@ -17,6 +17,16 @@ record Item(TierKeys keys, Extent extent, Trailer.@Nullable Block block) {
 
     int sizeBytes() {
         return block == null ? extent.indexBytes() : block.sizeBytes();
+    }
+
+    /** Whether both are blocks of one object, and this one begins where the other ends. */
+    boolean follows(Item other) {
+        Trailer.Block before = other.block();
+        return block != null
+                && before != null
+                && block.position() == before.position() + before.sizeBytes()
+                && keys.equals(other.keys())
+                && extent.equals(other.extent());
     }
 
     String objectKey() {

@@ -10,11 +10,14 @@ import io.tidemark.tiering.store.StoreException;
 import io.tidemark.tiering.store.StoreException.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Gets and checks items, and knows how much memory they take. Thread-safe. */
 final class ItemLoader {
@@ -64,15 +67,28 @@ final class ItemLoader {
         return OVERHEAD_BYTES + (long) count * EXTENT_BYTES;
     }
 
-    /** What is damaged is fetched a second time, since the damage may have happened on the way. */
-    void load(Item item, Consumer<Loaded> done) {
+    /**
+     * Loads one item, or blocks that follow each other, with one get.
+     *
+     * @param done gets the result of each item, and its index
+     */
+    void load(List<Item> items, ObjIntConsumer<Loaded> done) {
+        CompletableFuture<List<CompletableFuture<Loaded>>> started =
+                CompletableFuture.completedFuture(items).thenApply(this::get);
+        for (int i = 0; i < items.size(); i++) {
+            int index = i;
+            finish(items.get(i), started.thenCompose(all -> all.get(index)), result -> done.accept(result, index));
+        }
+    }
+
+    /** What is damaged is fetched a second time, and alone: the damage may have happened on the way, or be that of another block. */
+    private void finish(Item item, CompletableFuture<Loaded> first, Consumer<Loaded> done) {
         call(
-                () -> get(item)
-                        .exceptionallyCompose(failure -> StoreException.in(failure)
-                                        .filter(cause -> cause.kind() == Kind.DAMAGED)
-                                        .isPresent()
-                                ? get(item)
-                                : CompletableFuture.failedFuture(failure)),
+                () -> first.exceptionallyCompose(failure -> StoreException.in(failure)
+                                .filter(cause -> cause.kind() == Kind.DAMAGED)
+                                .isPresent()
+                        ? get(List.of(item)).get(0)
+                        : CompletableFuture.failedFuture(failure)),
                 failure -> new Loaded.Failed(failure.kind(), String.valueOf(failure.getMessage())),
                 done);
     }
@@ -112,11 +128,17 @@ final class ItemLoader {
         return new StoreException(Kind.DOWN, failure.toString(), failure);
     }
 
-    private CompletableFuture<Loaded> get(Item item) {
-        Trailer.Block block = item.block();
-        if (block != null) {
-            return getBlock(item.objectKey(), block);
+    private List<CompletableFuture<Loaded>> get(List<Item> items) {
+        Item first = items.get(0);
+        if (first.block() == null) {
+            return List.of(getIndex(first));
         }
+        return getBlocks(
+                first.objectKey(),
+                items.stream().map(item -> Objects.requireNonNull(item.block())).toList());
+    }
+
+    private CompletableFuture<Loaded> getIndex(Item item) {
         TierObjects objects = new TierObjects(store, item.keys());
         return item.extent().isPage()
                 ? objects.page(item.extent()).thenApply(Loaded.OfPage::new)
@@ -125,10 +147,21 @@ final class ItemLoader {
                                 new Trailer(whole.blocks(), whole.aborted(), ByteString.EMPTY, List.of())));
     }
 
-    private CompletableFuture<Loaded> getBlock(String key, Trailer.Block block) {
-        BlockMemory.Piece piece = memory.take(block.sizeBytes());
-        return store.get(key, block.position(), piece.bytes().duplicate())
-                .<Loaded>thenApply(filled -> {
+    private List<CompletableFuture<Loaded>> getBlocks(String key, List<Trailer.Block> blocks) {
+        List<BlockMemory.Piece> pieces =
+                blocks.stream().map(block -> memory.take(block.sizeBytes())).toList();
+        CompletableFuture<Void> get = store.get(
+                key,
+                blocks.get(0).position(),
+                pieces.stream().map(piece -> piece.bytes().duplicate()).toList());
+        return IntStream.range(0, blocks.size())
+                .mapToObj(i -> check(get, key, blocks.get(i), pieces.get(i)))
+                .toList();
+    }
+
+    private CompletableFuture<Loaded> check(
+            CompletableFuture<Void> get, String key, Trailer.Block block, BlockMemory.Piece piece) {
+        return get.<Loaded>thenApply(filled -> {
                     if (!block.matches(piece.bytes())) {
                         throw new StoreException(
                                 Kind.DAMAGED,

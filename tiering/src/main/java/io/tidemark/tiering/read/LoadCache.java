@@ -48,7 +48,10 @@ final class LoadCache {
     private final LoadQueue queue = new LoadQueue();
     private final Residents residents;
     private final FetchRate rate;
-    private final List<Load> admitted = new ArrayList<>();
+
+    /** Not started yet. The loads of an inner list share one get. */
+    private final List<List<Load>> admitted = new ArrayList<>();
+
     private int inFlight;
     private long pinsCheckedNs;
     private boolean isTimerSet;
@@ -103,12 +106,16 @@ final class LoadCache {
         }
     }
 
-    /** Loads an item that nobody waits for yet, unless that would keep others waiting. Returns whether it has a load now. */
-    boolean prefetch(Item item) {
-        return loads.containsKey(item) || (queue.isEmpty() && admitAhead(item));
+    /**
+     * Loads an item that nobody waits for yet, unless that would keep others waiting. Returns whether it has a load now.
+     *
+     * @param sharesGet with the block before it, if that is about to start
+     */
+    boolean prefetch(Item item, boolean sharesGet) {
+        return loads.containsKey(item) || (queue.isEmpty() && admitAhead(item, sharesGet));
     }
 
-    private synchronized boolean admitAhead(Item item) {
+    private synchronized boolean admitAhead(Item item, boolean sharesGet) {
         if (loads.containsKey(item)) {
             return true;
         }
@@ -122,7 +129,22 @@ final class LoadCache {
             return false;
         }
         loads.put(item, load);
+        getFor(item, sharesGet).add(load);
         return true;
+    }
+
+    /** A load that a reader waits for stays alone, so that it ends sooner. */
+    private List<Load> getFor(Item item, boolean sharesGet) {
+        for (int i = admitted.size() - 1; sharesGet && i >= 0; i--) {
+            List<Load> get = admitted.get(i);
+            Load last = get.get(get.size() - 1);
+            if (last.isAhead && item.follows(last.item)) {
+                return get;
+            }
+        }
+        List<Load> get = new ArrayList<>();
+        admitted.add(get);
+        return get;
     }
 
     /** One sequential reader's share of the memory for read-ahead. */
@@ -163,20 +185,23 @@ final class LoadCache {
         if (queue.isEmpty() && !hasAdmitted) {
             return;
         }
-        List<Load> starting;
+        List<List<Load>> starting;
         synchronized (this) {
             admitQueued();
             starting = List.copyOf(admitted);
             admitted.clear();
             hasAdmitted = false;
         }
-        starting.forEach(load -> loader.load(load.item, result -> finish(load, result)));
+        for (List<Load> get : starting) {
+            loader.load(get.stream().map(load -> load.item).toList(), (result, i) -> finish(get.get(i), result));
+        }
     }
 
     private void admitQueued() {
         long nowNs = clock.monotonicNs();
         expirePins(nowNs);
         while (!queue.isEmpty() && inFlight < MAX_LOADS && tryAdmitDemanded(queue.first(), nowNs)) {
+            admitted.add(List.of(queue.first()));
             queue.removeFirst();
         }
         if (!queue.isEmpty() && !isTimerSet) {
@@ -204,7 +229,6 @@ final class LoadCache {
         }
         rate.spend(load.item.sizeBytes(), nowNs);
         inFlight++;
-        admitted.add(load);
         hasAdmitted = true;
         return true;
     }

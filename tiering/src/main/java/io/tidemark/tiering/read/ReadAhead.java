@@ -11,9 +11,16 @@ final class ReadAhead {
     /** Bounds the pass where parts are tiny. */
     private static final int MAX_ITEMS = 128;
 
+    /** A request to S3 costs more processor time than receiving a block, so the blocks of a part are loaded in groups of this many. */
+    private static final int GROUP_BLOCKS = 4;
+
+    /** A smaller window loads block by block: it would be empty for too long while it waits for room for a group. */
+    private static final int MIN_GROUPS_IN_WINDOW = 4;
+
     private final TierKeys keys;
     private final LoadCache cache;
     private final long offset;
+    private final long windowBytes;
     private long leftBytes;
     private int leftItems = MAX_ITEMS;
 
@@ -21,6 +28,7 @@ final class ReadAhead {
         this.keys = keys;
         this.cache = cache;
         this.offset = offset;
+        this.windowBytes = windowBytes;
         this.leftBytes = windowBytes;
     }
 
@@ -41,7 +49,7 @@ final class ReadAhead {
 
     private boolean through(Extent extent) {
         Item index = Item.indexOf(keys, extent);
-        if (!prefetch(index)) {
+        if (!prefetch(index, false)) {
             return false;
         }
         Load load = cache.find(index);
@@ -55,17 +63,28 @@ final class ReadAhead {
     }
 
     private boolean through(Extent part, Trailer trailer) {
-        for (int i = trailer.blockAt(offset); i < trailer.blocks().size() && leftBytes > 0; i++) {
-            Trailer.Block block = trailer.blocks().get(i);
-            if (!prefetch(new Item(keys, part, block))) {
+        List<Trailer.Block> blocks = trailer.blocks();
+        for (int i = trailer.blockAt(offset); i < blocks.size() && leftBytes > 0; i++) {
+            int first = i - i % GROUP_BLOCKS;
+            long groupBytes = groupBytes(blocks, first);
+            boolean isGrouped = groupBytes * MIN_GROUPS_IN_WINDOW <= windowBytes;
+            if (isGrouped && i == first && groupBytes > leftBytes) {
+                leftBytes = 0;
+            } else if (prefetch(new Item(keys, part, blocks.get(i)), isGrouped && i > first)) {
+                leftBytes -= blocks.get(i).sizeBytes();
+            } else {
                 return false;
             }
-            leftBytes -= block.sizeBytes();
         }
         return true;
     }
 
-    private boolean prefetch(Item item) {
-        return leftItems-- > 0 && cache.prefetch(item);
+    private static long groupBytes(List<Trailer.Block> blocks, int first) {
+        Trailer.Block last = blocks.get(Math.min(first + GROUP_BLOCKS, blocks.size()) - 1);
+        return last.position() + last.sizeBytes() - blocks.get(first).position();
+    }
+
+    private boolean prefetch(Item item, boolean sharesGet) {
+        return leftItems-- > 0 && cache.prefetch(item, sharesGet);
     }
 }

@@ -9,8 +9,8 @@ interface BlockingStore {
 
     ByteBuffer get(Call call, String key, int maxBytes);
 
-    /** Writes to {@code into} only inside {@link Call#fill}, and may move its position. */
-    void get(Call call, String key, long position, ByteBuffer into);
+    /** Writes to the buffers only inside {@link Call#fill}, and may move their positions. */
+    void get(Call call, String key, long position, List<ByteBuffer> into);
 
     List<String> list(Call call, String prefix, String after, int limit);
 

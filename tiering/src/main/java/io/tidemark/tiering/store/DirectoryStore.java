@@ -153,10 +153,15 @@ public final class DirectoryStore implements BlockingStore {
     }
 
     @Override
-    public void get(Call call, String key, long position, ByteBuffer into) {
+    public void get(Call call, String key, long position, List<ByteBuffer> into) {
         try (FileChannel file = FileChannel.open(root.resolve(key))) {
-            loadIntoPageCache(call, file, position, position + into.remaining());
-            call.fill(() -> read(call, file, position, into));
+            long end = position;
+            for (ByteBuffer target : into) {
+                long from = end;
+                end += target.remaining();
+                loadIntoPageCache(call, file, from, end);
+                call.fill(() -> read(call, file, from, target));
+            }
         } catch (IOException e) {
             throw readFailure(key, e);
         }

@@ -1,6 +1,7 @@
 package io.tidemark.tiering.store;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,6 +22,17 @@ public interface ObjectStore {
      * before. Nothing is written to the buffer once the future has completed.
      */
     CompletableFuture<Void> get(String key, long position, ByteBuffer into);
+
+    /** The same for consecutive ranges, one for each buffer. A store that pays for each request makes only one. */
+    default CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        List<CompletableFuture<Void>> gets = new ArrayList<>();
+        long at = position;
+        for (ByteBuffer target : into) {
+            gets.add(get(key, at, target));
+            at += target.remaining();
+        }
+        return CompletableFuture.allOf(gets.toArray(CompletableFuture<?>[]::new));
+    }
 
     /**
      * The first keys with the prefix that sort after {@code after}, ascending; fewer than {@code limit} only if there are no more. It has

@@ -145,14 +145,18 @@ public final class S3Store implements BlockingStore {
     }
 
     @Override
-    public void get(Call call, String key, long position, ByteBuffer into) {
-        if (!into.hasRemaining()) {
+    public void get(Call call, String key, long position, List<ByteBuffer> into) {
+        long sizeBytes = into.stream().mapToLong(ByteBuffer::remaining).sum();
+        if (sizeBytes == 0) {
             return;
         }
-        long end = position + into.remaining();
+        long end = position + sizeBytes;
         read(call, key, "bytes=" + position + "-" + (end - 1), (response, body) -> {
             checkRange(key, position, end, response);
-            copy(call, body, into);
+            byte[] step = new byte[(int) Math.min(STEP_BYTES, sizeBytes)];
+            for (ByteBuffer target : into) {
+                copy(call, body, step, target);
+            }
             if (body.read() >= 0) {
                 throw misbehaves(key, "sent more than the range that was asked for");
             }
@@ -180,19 +184,18 @@ public final class S3Store implements BlockingStore {
         }
     }
 
-    private static void copy(Call call, InputStream body, ByteBuffer into) throws IOException {
-        byte[] step = new byte[Math.min(STEP_BYTES, into.remaining())];
+    private static void copy(Call call, InputStream body, byte[] step, ByteBuffer into) throws IOException {
         while (into.hasRemaining()) {
             int count = body.read(step, 0, Math.min(step.length, into.remaining()));
             if (count < 0) {
-                throw new EOFException("the response ends " + into.remaining() + " bytes early");
+                throw new EOFException("the response ends at least " + into.remaining() + " bytes early");
             }
             call.fill(() -> into.put(step, 0, count));
         }
     }
 
-    private ByteBuffer read(
-            Call call, String key, @Nullable String range, ResponseTransformer<GetObjectResponse, ByteBuffer> reader) {
+    private <T> T read(
+            Call call, String key, @Nullable String range, ResponseTransformer<GetObjectResponse, T> reader) {
         GetObjectRequest request = GetObjectRequest.builder()
                 .bucket(config.bucket())
                 .key(config.prefix() + key)

@@ -80,8 +80,13 @@ final class ThreadedStore implements ObjectStore {
 
     @Override
     public CompletableFuture<Void> get(String key, long position, ByteBuffer into) {
-        ByteBuffer target = into.slice();
-        return run("get", key, call -> store.get(call, valid(key), position, target));
+        return get(key, position, List.of(into));
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        List<ByteBuffer> targets = into.stream().map(ByteBuffer::slice).toList();
+        return run("get", key, call -> store.get(call, valid(key), position, targets));
     }
 
     @Override

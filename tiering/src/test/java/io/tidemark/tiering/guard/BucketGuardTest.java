@@ -81,6 +81,11 @@ final class BucketGuardTest {
         }
 
         @Override
+        public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+            return call("range", key, () -> memory.get(key, position, into));
+        }
+
+        @Override
         public CompletableFuture<List<String>> list(String prefix, String after, int limit) {
             listedAfter.add(after);
             return call("list", prefix, () -> memory.list(prefix, after, listsNothing ? 0 : limit));
@@ -140,6 +145,22 @@ final class BucketGuardTest {
                 .map(call -> fails(Kind.WRONG_BUCKET, call))
                 .toList()
                 .get(0);
+    }
+
+    @Test
+    void shouldPassAGetForSeveralBuffersOnAsOneCall() {
+        mark("a");
+        BucketGuard guard = start(false, "a");
+        List<String> operations = new ArrayList<>();
+        fault = (operation, key) -> {
+            operations.add(operation);
+            return null;
+        };
+
+        assertThat(guard.bucket().reads().get(KEY, 0, List.of(ByteBuffer.allocate(1), ByteBuffer.allocate(1))))
+                .isCompleted();
+
+        assertThat(operations).containsExactly("range");
     }
 
     @Test

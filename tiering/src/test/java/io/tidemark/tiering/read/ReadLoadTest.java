@@ -11,6 +11,7 @@ import io.tidemark.tiering.format.Extent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +49,47 @@ final class ReadLoadTest {
 
         assertThat(41.0 * 64 / (double) took.toMillis()).isGreaterThan(0.8);
         assertThat(rig.fetchedBytes).isLessThan(sizeOf(partition) * 102 / 100);
+        assertThat(rig.calls.size()).as("gets").isLessThan(41 * 64 * 3 / 10);
+    }
+
+    /** Blocks 40 to 43 share a get. */
+    @Test
+    void shouldServeTheBlocksThatShareAGetWithADamagedOne() {
+        ReadRig rig = new ReadRig(SEED, ReadRig.settings(BLOCK, 128 * BLOCK, UNLIMITED));
+        StoredPartition partition = full(rig, 2, 64).commit(0);
+        Extent part = partition.parts.get(1);
+        String key = partition.keys.of(part.name());
+        Objects.requireNonNull(rig.store.objects().get(key))[(int) (part.sizeBytes() * 83 / 128)] ^= 1;
+        PartitionReader reader = rig.readers.ofLeader(partition.keys, partition, () -> {});
+
+        List<Integer> refused = new ArrayList<>();
+        for (int block = 0; block < 128; block++) {
+            ReadRequest request = ReadRig.at(8L * block, BLOCK);
+            rig.runUntil(() -> reader.prepare(request.offset()));
+            if (reader.read(request) instanceof TierReader.Batches batches) {
+                ReadRig.check(partition, request, batches);
+            } else {
+                refused.add(block);
+            }
+        }
+
+        assertThat(refused).containsExactly(64 + 41);
+        assertThat(rig.calls).filteredOn(key::equals).hasSizeLessThan(32);
+    }
+
+    @Test
+    void shouldRecoverFromFailuresOfSharedGetsWithinTheCache() {
+        System.out.println("seed " + SEED);
+        ReadRig rig = new ReadRig(SEED, ReadRig.settings(BLOCK, 64 * BLOCK, UNLIMITED));
+        rig.latency = () -> Duration.ofMillis(rig.random.nextInt(4) * 20L);
+        rig.fails = () -> rig.random.nextInt(10) == 0;
+        ReadRig.Consumer one = rig.new Consumer(full(rig, 4, 63).commit(0), BLOCK, PAUSE);
+        ReadRig.Consumer other = rig.new Consumer(full(rig, 4, 65).commit(0), 3 * BLOCK, PAUSE);
+
+        rig.runUntil(() -> one.isDone() && other.isDone());
+
+        assertThat(rig.calls).hasSizeLessThan(8 * 64);
+        assertThat(rig.mostCachedBytes).isLessThanOrEqualTo(64 * BLOCK);
     }
 
     @Test

@@ -179,7 +179,12 @@ final class ReadRig implements ObjectStore {
 
     @Override
     public CompletableFuture<Void> get(String key, long position, ByteBuffer into) {
-        fetchedBytes += into.remaining();
+        return get(key, position, List.of(into));
+    }
+
+    @Override
+    public CompletableFuture<Void> get(String key, long position, List<ByteBuffer> into) {
+        fetchedBytes += into.stream().mapToLong(ByteBuffer::remaining).sum();
         return call(key, () -> store.get(key, position, into));
     }
 

@@ -64,6 +64,17 @@ final class DirectoryStoreTest {
     }
 
     @Test
+    void shouldFillSeveralBuffersInTurn() {
+        store.put("a", text("012345")).join();
+        List<ByteBuffer> into = List.of(ByteBuffer.allocate(2), ByteBuffer.allocateDirect(1));
+
+        store.get("a", 2, into).join();
+
+        assertThat(into).containsExactly(ByteBuffer.wrap(new byte[] {'2', '3'}), ByteBuffer.wrap(new byte[] {'4'}));
+        fails(Kind.DAMAGED, store.get("a", 4, into));
+    }
+
+    @Test
     void shouldCallAMissingRootTheWrongBucketAndNotCreateIt() {
         Path missing = directory.resolve("missing");
 

@@ -172,6 +172,17 @@ final class S3StoreTest {
     }
 
     @Test
+    void shouldFillSeveralBuffersWithOneRequest() {
+        server.respond(206, "234", "Content-Range: bytes 2-4/10");
+        List<ByteBuffer> into = List.of(ByteBuffer.allocate(2), ByteBuffer.allocateDirect(1));
+
+        store.get("a", 2, into).join();
+
+        assertThat(into).containsExactly(ByteBuffer.wrap(new byte[] {'2', '3'}), ByteBuffer.wrap(new byte[] {'4'}));
+        assertThat(server.requests).singleElement().asString().contains("bytes=2-4");
+    }
+
+    @Test
     void shouldGiveNoWrongBytesForARange() {
         server.respond(200, "0123456789");
         server.respond(206, "012", "Content-Range: bytes 0-2/10");

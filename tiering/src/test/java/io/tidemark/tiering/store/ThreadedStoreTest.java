@@ -55,12 +55,12 @@ final class ThreadedStoreTest {
         }
 
         @Override
-        public void get(Call call, String key, long position, ByteBuffer into) {
+        public void get(Call call, String key, long position, List<ByteBuffer> into) {
             hangIf(key.equals("before"));
             try {
                 call.fill(() -> {
                     hangIf(key.equals("during"));
-                    into.put((byte) 7);
+                    into.get(0).put((byte) 7);
                 });
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
