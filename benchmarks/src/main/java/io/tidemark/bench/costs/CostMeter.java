@@ -2,10 +2,13 @@ package io.tidemark.bench.costs;
 
 import io.tidemark.runtime.Clock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Counts what the brokers of one cluster do during a load. */
 final class CostMeter {
@@ -37,14 +40,33 @@ final class CostMeter {
 
     /** @param load returns the number of its requests */
     Window count(String name, Callable<Long> load) throws Exception {
-        // The agent runs outside the counters, since it makes system calls.
-        Map<String, Long> before = allocations.read(pids);
-        Perf perf = new Perf(perfOptions, pids, directory.resolve(name + ".csv"));
+        Perf perf = new Perf(perfOptions, countedThreads(), directory.resolve(name + ".csv"));
         long startNs = clock.monotonicNs();
+        Map<String, Long> before = allocations.read(pids);
         long requests = load.call();
+        long bytes = Allocations.between(before, allocations.read(pids));
         perf.stop();
         double seconds = (clock.monotonicNs() - startNs) / 1e9;
-        long bytes = Allocations.between(before, allocations.read(pids));
         return new Window(PerfEvents.parse(perf.awaitOutput(), bytes), seconds, requests);
+    }
+
+    private List<String> countedThreads() throws IOException {
+        List<String> ids = new ArrayList<>();
+        for (long pid : pids) {
+            try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
+                tasks.filter(CostMeter::isCounted)
+                        .forEach(task -> ids.add(task.getFileName().toString()));
+            }
+        }
+        return ids;
+    }
+
+    /** Not the JIT compilers, whose work ends in a warm broker, nor the thread that runs the agent. */
+    static boolean isCounted(Path task) {
+        try {
+            return !Files.readString(task.resolve("comm")).strip().matches("C[12] Compiler.*|Attach Listener");
+        } catch (IOException gone) {
+            return false;
+        }
     }
 }

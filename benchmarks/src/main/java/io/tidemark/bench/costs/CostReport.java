@@ -55,7 +55,7 @@ final class CostReport {
     private static List<String> listedCalls(List<Cost> costs) {
         return costs.stream()
                 .flatMap(cost -> cost.systemCallsByName().entrySet().stream())
-                .filter(call -> call.getValue() >= LEAST_LISTED)
+                .filter(call -> Math.abs(call.getValue()) >= LEAST_LISTED)
                 .map(Map.Entry::getKey)
                 .distinct()
                 .sorted()

@@ -8,18 +8,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
-/** One run of {@code perf stat} over all threads of some processes. It ends with this process at the latest. */
+/** One run of {@code perf stat} over some threads, and those that they start. It ends with this process at the latest. */
 final class Perf {
     private final Process process;
     private final Path output;
 
     /** Returns when the counters run. */
-    Perf(List<String> options, List<Long> pids, Path output) throws IOException {
+    Perf(List<String> options, List<String> threadIds, Path output) throws IOException {
         this.output = output;
         List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C", "perf", "stat", "--output=" + output));
-        command.add("--pid=" + pids.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        command.add("--tid=" + String.join(",", threadIds));
         command.addAll(options);
         // It counts while this command runs, which is until its input is closed.
         command.addAll(List.of("--", "sh", "-c", "echo; exec cat"));

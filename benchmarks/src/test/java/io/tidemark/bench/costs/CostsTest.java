@@ -63,6 +63,15 @@ final class CostsTest {
     }
 
     @Test
+    void shouldLeaveOutCompilersAndEndedThreads(@TempDir Path task) throws IOException {
+        assertThat(CostMeter.isCounted(task)).isFalse();
+        Files.writeString(task.resolve("comm"), "C2 CompilerThre\n");
+        assertThat(CostMeter.isCounted(task)).isFalse();
+        Files.writeString(task.resolve("comm"), "kafka-io-1\n");
+        assertThat(CostMeter.isCounted(task)).isTrue();
+    }
+
+    @Test
     void shouldSubtractTheIdleRateForTheDurationOfTheLoad() {
         Window idle = new Window(new Cost(40, Map.of("futex", 40.0), 8, 4, 400), 4, 0);
         Window load = new Window(new Cost(100, Map.of("futex", 20.0, "read", 80.0), 20, 10, 1000), 2, 8);
