@@ -19,7 +19,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class BatchesResponse {
     /** gRPC accepts only arrays. One of this size stays in the processor's L1 cache. */
     private static final int CHUNK_BYTES = 8 << 10;
+
+    /** gRPC's framer copies what it is given and only queues its frames, so a thread writes one response at a time. */
+    private static final ThreadLocal<byte[]> CHUNK = ThreadLocal.withInitial(() -> new byte[CHUNK_BYTES]);
+
+    /** Buffered for each partition's other fields. */
+    private static final int FIELDS_BYTES = 64;
 
     /** For a response, a copy of less is cheaper than a composite buffer. */
     private static final int MIN_BORROWED_BYTES = 32 << 10;
@@ -60,6 +65,12 @@ public final class BatchesResponse {
 
     /** One partition's result without its batches, and those batches. */
     public record Part<M extends MessageLite>(M fields, ByteBuffer batches) {}
+
+    /** Another way for a partition's batches than through protobuf's stream. */
+    private interface Bypass {
+        /** Is asked when they are next; true if it has taken care of them. */
+        boolean takes(ByteBuffer batches) throws IOException;
+    }
 
     /**
      * @param head the response without its results
@@ -135,12 +146,30 @@ public final class BatchesResponse {
     }
 
     private void writeTo(OutputStream target) throws IOException {
-        CodedOutputStream out = CodedOutputStream.newInstance(target, Math.min(sizeBytes, CHUNK_BYTES));
-        writeTo(out, batches -> false);
+        int bufferBytes = Math.min(parts.size(), CHUNK_BYTES / FIELDS_BYTES) * FIELDS_BYTES;
+        CodedOutputStream out = CodedOutputStream.newInstance(target, bufferBytes);
+        writeTo(out, batches -> {
+            if (batches.hasArray()) {
+                return false;
+            }
+            out.flush();
+            copy(batches, target);
+            return true;
+        });
     }
 
-    /** @param omits is asked about each partition's batches when they are next; true if it has taken care of them */
-    private void writeTo(CodedOutputStream out, Predicate<ByteBuffer> omits) throws IOException {
+    private static void copy(ByteBuffer batches, OutputStream target) throws IOException {
+        byte[] chunk = CHUNK.get();
+        int at = batches.position();
+        while (at < batches.limit()) {
+            int length = Math.min(chunk.length, batches.limit() - at);
+            batches.get(at, chunk, 0, length);
+            target.write(chunk, 0, length);
+            at += length;
+        }
+    }
+
+    private void writeTo(CodedOutputStream out, Bypass bypass) throws IOException {
         head.writeTo(out);
         for (Part<?> part : parts) {
             ByteBuffer batches = part.batches;
@@ -150,7 +179,7 @@ public final class BatchesResponse {
                 continue;
             }
             startField(out, batchesField, batches.remaining());
-            if (omits.test(batches)) {
+            if (bypass.takes(batches)) {
                 continue;
             }
             if (batches.hasArray()) {

@@ -64,6 +64,6 @@ final class BatchesResponseTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         ((Drainable) twice(batches).stream()).drainTo(OutputStream.nullOutputStream());
 
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(16 << 10);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2 << 10);
     }
 }
