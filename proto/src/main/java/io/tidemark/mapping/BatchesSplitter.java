@@ -1,7 +1,6 @@
 package io.tidemark.mapping;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.tidemark.record.ByteBufferInputStream;
@@ -13,15 +12,14 @@ import java.util.List;
 /** Splits a serialized message into views of its batches and a copy of the rest. Protobuf's parser can view heap arrays only. */
 final class BatchesSplitter {
     /** Small, because batches are skipped and not read. */
-    private static final int BUFFER_BYTES = 128;
+    private static final int BUFFER_BYTES = 64;
 
     private static final int MAX_LENGTH_BYTES = 5;
 
     private final ByteBuffer message;
     private final CodedInputStream input;
-    private final List<ByteBuffer> rest = new ArrayList<>();
-    private final List<ByteBuffer> batches = new ArrayList<>();
-    private int restBytes;
+    private final List<ByteBuffer> batches = new ArrayList<>(1);
+    private ByteBuffer rest = ByteBuffer.allocate(BUFFER_BYTES);
 
     /**
      * @param rest the message without its batches
@@ -53,18 +51,15 @@ final class BatchesSplitter {
             }
         }
         keep(keptTo, position());
-        ByteBuffer joined = ByteBuffer.allocate(restBytes);
-        rest.forEach(joined::put);
-        return new Split(joined.flip(), batches);
+        return new Split(rest.flip(), batches);
     }
 
     /** If the field of the batches occurs more than once, the last counts, as it does for the parser. */
     private void partition(int batchesField) throws IOException {
         int outer = input.pushLimit(input.readRawVarint32());
-        byte[] length = new byte[MAX_LENGTH_BYTES];
-        ByteBuffer lengthField = ByteBuffer.wrap(length);
-        rest.add(lengthField);
-        int restBefore = restBytes;
+        makeRoom(MAX_LENGTH_BYTES);
+        int lengthAt = rest.position();
+        rest.position(lengthAt + MAX_LENGTH_BYTES);
         int keptTo = position();
         int batchesLength = 0;
         while (!input.isAtEnd()) {
@@ -82,9 +77,15 @@ final class BatchesSplitter {
         input.popLimit(outer);
         keep(keptTo, position());
         batches.add(message.slice(keptTo - batchesLength, batchesLength));
-        CodedOutputStream output = CodedOutputStream.newInstance(length);
-        output.writeUInt32NoTag(restBytes - restBefore);
-        restBytes += lengthField.limit(output.getTotalBytesWritten()).limit();
+        putLength(lengthAt, rest.position() - lengthAt - MAX_LENGTH_BYTES);
+    }
+
+    /** A varint of full width, which the parser accepts, since its place was reserved before its value was known. */
+    private void putLength(int at, int length) {
+        for (int i = 0; i < MAX_LENGTH_BYTES; i++) {
+            int continues = i < MAX_LENGTH_BYTES - 1 ? 0x80 : 0;
+            rest.put(at + i, (byte) (((length >>> (7 * i)) & 0x7f) | continues));
+        }
     }
 
     private static boolean is(int tag, int field) {
@@ -103,9 +104,17 @@ final class BatchesSplitter {
     }
 
     private void keep(int from, int to) {
-        if (to > from) {
-            rest.add(message.slice(from, to - from));
-            restBytes += to - from;
+        int length = to - from;
+        makeRoom(length);
+        rest.put(rest.position(), message, from, length).position(rest.position() + length);
+    }
+
+    /** Doubles the buffer, but adds no more than the message has left. */
+    private void makeRoom(int bytes) {
+        if (rest.remaining() < bytes) {
+            int needed = rest.position() + bytes;
+            int spare = Math.min(needed, message.limit() - position());
+            rest = ByteBuffer.allocate(needed + spare).put(rest.flip());
         }
     }
 }

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.ProduceRequest;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -66,6 +67,24 @@ final class BatchesMarshallerTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         marshaller.parse(new Frames(bytes, 16 << 10)).close();
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(bytes.length / 50);
+    }
+
+    @Test
+    void shouldKeepOneViewForEachPartition() throws IOException {
+        ProduceRequest.Builder request = ProduceRequest.newBuilder();
+        for (int i = 0; i < 1_000; i++) {
+            request.addPartitionsBuilder().setTopic("t").setBatches(ByteString.copyFromUtf8("batch"));
+        }
+        ByteBuffer message = ByteBuffer.wrap(request.build().toByteArray());
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (Received<ProduceRequest> received = receive(request.build())) {
+            assertThat(whole(received)).isEqualTo(request.build());
+        }
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        BatchesSplitter.split(message, ProduceRequest.PARTITIONS_FIELD_NUMBER, PartitionProduce.BATCHES_FIELD_NUMBER);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1_000 * 150);
     }
 
     @Test
