@@ -120,12 +120,13 @@ final class LogEndTable implements Closeable {
     private int crcOf(ByteBuffer slot) {
         CRC32C crc = new CRC32C();
         crc.update(bootId);
-        crc.update(slot.slice(0, CRC_AT));
+        crc.update(slot.array(), slot.arrayOffset(), CRC_AT);
         return (int) crc.getValue();
     }
 
     private final class Slot implements LogEndRecorder {
         private final Key key;
+        private final ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
         private long position;
         private Optional<End> last = Optional.empty();
 
@@ -148,7 +149,7 @@ final class LogEndTable implements Closeable {
             if (position == NOWHERE) {
                 position = allocate();
             }
-            ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES)
+            bytes.clear()
                     .putLong(key.topicId.high())
                     .putLong(key.topicId.low())
                     .putInt(key.partition)

@@ -180,8 +180,10 @@ final class ProducerStates {
     private Verdict check(Iterable<RecordBatch> batches, UnknownProducers unknown, boolean transactional) {
         Map<Long, Tail> tails = null;
         Verdict.Repeated repeated = null;
-        boolean taken = false;
+        RecordBatch taken = null;
         for (RecordBatch batch : batches) {
+            // Only for a batch that follows, since most appends have one.
+            tails = taken == null ? null : remember(tails, taken);
             if (batch.isControl() || batch.isTransactional() != transactional) {
                 return new Verdict.Refused(
                         ErrorCode.INVALID_RECORD,
@@ -194,10 +196,9 @@ final class ProducerStates {
             if (verdict instanceof Verdict.Repeated again) {
                 repeated = repeated == null ? again : new Verdict.Repeated(repeated.firstOffset(), again.lastOffset());
             } else {
-                taken = true;
-                tails = remember(tails, batch);
+                taken = batch;
             }
-            if (taken && repeated != null) {
+            if (taken != null && repeated != null) {
                 return new Verdict.Refused(
                         ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, "an append mixes duplicate batches with new ones");
             }

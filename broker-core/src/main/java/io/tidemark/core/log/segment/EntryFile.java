@@ -3,13 +3,12 @@ package io.tidemark.core.log.segment;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.MappedFile;
-import io.tidemark.core.runtime.Invariant;
+import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,6 +150,11 @@ final class EntryFile {
         }
     }
 
+    /** An empty buffer in which to build the entry for the next {@link #add}. */
+    ByteBuffer nextEntry() {
+        return heapOfActive().nextEntry();
+    }
+
     /** Adds an entry to an active file. */
     void add(ByteBuffer entry) throws IOException {
         IndexEntries.OnHeap entries = heapOfActive();
@@ -272,7 +276,9 @@ final class EntryFile {
 
     private IndexEntries.OnHeap heapOfActive() {
         IndexEntries.OnHeap entries = heap;
-        Invariant.check(entries != null, () -> "index is sealed: " + file);
-        return Objects.requireNonNull(entries);
+        if (entries == null) {
+            throw new InvariantBrokenException("index is sealed: " + file);
+        }
+        return entries;
     }
 }

@@ -88,6 +88,7 @@ record IndexEntries(ByteBuffer bytes, int entryBytes, int count) {
         private static final int FIRST_CAPACITY = 16;
 
         private final int entryBytes;
+        private final ByteBuffer next;
         private volatile ByteBuffer bytes;
         private volatile int count;
 
@@ -97,6 +98,7 @@ record IndexEntries(ByteBuffer bytes, int entryBytes, int count) {
 
         OnHeap(int entryBytes, ByteBuffer bytes, int count) {
             this.entryBytes = entryBytes;
+            this.next = ByteBuffer.allocate(entryBytes);
             this.bytes = bytes;
             this.count = count;
         }
@@ -109,6 +111,11 @@ record IndexEntries(ByteBuffer bytes, int entryBytes, int count) {
         IndexEntries view() {
             int size = count;
             return new IndexEntries(bytes, entryBytes, size);
+        }
+
+        /** The writer's one buffer for an entry, emptied. */
+        ByteBuffer nextEntry() {
+            return next.clear();
         }
 
         /** Adds the entry that {@code entry} holds from its position to its limit. */

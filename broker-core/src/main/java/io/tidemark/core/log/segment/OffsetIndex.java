@@ -1,9 +1,8 @@
 package io.tidemark.core.log.segment;
 
 import io.tidemark.core.config.LogConfig;
-import io.tidemark.core.runtime.Invariant;
+import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,16 +123,13 @@ public final class OffsetIndex {
             return;
         }
         long relative = lastOffset - base;
-        Invariant.check(
-                relative >= 0 && relative <= Integer.MAX_VALUE && position >= 0,
-                () -> "invalid index entry: " + lastOffset);
-        Invariant.check(
-                active.count() == 0 || active.intAt(active.count() - 1, 0) < relative,
-                () -> "index entry for " + lastOffset + " is out of order in " + entries);
-        entries.add(ByteBuffer.allocate(ENTRY_BYTES)
-                .putInt((int) relative)
-                .putInt(position)
-                .flip());
+        if (relative < 0 || relative > Integer.MAX_VALUE || position < 0) {
+            throw new InvariantBrokenException("invalid index entry: " + lastOffset);
+        }
+        if (active.count() > 0 && active.intAt(active.count() - 1, 0) >= relative) {
+            throw new InvariantBrokenException("index entry for " + lastOffset + " is out of order in " + entries);
+        }
+        entries.add(entries.nextEntry().putInt((int) relative).putInt(position).flip());
     }
 
     /** Hands entries that are only on the heap to the file. */

@@ -43,7 +43,7 @@ public final class Segments {
 
     /** The segment that holds {@code offset} if any does: the last whose base is not above it. */
     public @Nullable Segment floor(long offset) {
-        return valueOf(byBase.floorEntry(offset));
+        return offset >= active.base() ? active : valueOf(byBase.floorEntry(offset));
     }
 
     /** Where to start looking for {@code offset}: {@link #floor}, or the first segment. */

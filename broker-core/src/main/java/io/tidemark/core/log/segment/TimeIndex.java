@@ -1,11 +1,10 @@
 package io.tidemark.core.log.segment;
 
 import io.tidemark.core.config.LogConfig;
-import io.tidemark.core.runtime.Invariant;
+import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,9 +131,9 @@ public final class TimeIndex {
             return;
         }
         long relative = entry.lastOffset() - base;
-        Invariant.check(
-                relative >= 0 && relative <= Integer.MAX_VALUE && entry.lastOffset() > last.lastOffset(),
-                () -> entry + " after " + last + " is not among " + entries);
+        if (relative < 0 || relative > Integer.MAX_VALUE || entry.lastOffset() <= last.lastOffset()) {
+            throw new InvariantBrokenException(entry + " after " + last + " is not among " + entries);
+        }
         append(entry.timestampMs(), (int) relative);
     }
 
@@ -154,10 +153,7 @@ public final class TimeIndex {
     }
 
     private void append(long timestampMs, int relative) throws IOException {
-        entries.add(ByteBuffer.allocate(ENTRY_BYTES)
-                .putLong(timestampMs)
-                .putInt(relative)
-                .flip());
+        entries.add(entries.nextEntry().putLong(timestampMs).putInt(relative).flip());
     }
 
     /** Hands entries that are only on the heap to the file. */
