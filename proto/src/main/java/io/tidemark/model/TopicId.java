@@ -1,6 +1,7 @@
 package io.tidemark.model;
 
 import io.tidemark.runtime.Randomness;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.UUID;
 
@@ -45,6 +46,13 @@ public record TopicId(long high, long low) implements Comparable<TopicId> {
 
     @Override
     public String toString() {
-        return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
+        // In one array, because each fetch of a follower carries this text.
+        byte[] digits = new byte[32];
+        for (int i = 0; i < 16; i++) {
+            int shift = 60 - 4 * i;
+            digits[i] = (byte) HexFormat.of().toLowHexDigit((int) (high >>> shift));
+            digits[16 + i] = (byte) HexFormat.of().toLowHexDigit((int) (low >>> shift));
+        }
+        return new String(digits, StandardCharsets.US_ASCII);
     }
 }
