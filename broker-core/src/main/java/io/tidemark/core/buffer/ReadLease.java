@@ -18,7 +18,7 @@ public final class ReadLease {
     static final int ALIGNMENT = 64;
 
     private final @Nullable ReadBufferPool pool;
-    private final List<ReadBufferPool.Block> blocks = new ArrayList<>();
+    private final List<ReadBufferPool.Block> blocks = new ArrayList<>(1);
     private ReadBudget budget = ReadBudget.UNLIMITED;
     private FileRanges ranges = FileRanges.REFUSED;
 

@@ -73,9 +73,12 @@ public final class Purgatory<K, O extends DelayedOperation> {
      */
     public boolean checkAndMaybeWatch(O operation, Collection<? extends K> keys) {
         Invariant.check(operation.watches().isEmpty(), "an operation can be submitted only once");
-        List<K> distinct = List.copyOf(new LinkedHashSet<>(keys));
+        List<K> distinct = List.copyOf(keys.size() > 1 ? new LinkedHashSet<K>(keys) : keys);
         List<WatchList.Watch> watches = new ArrayList<>(distinct.size());
-        distinct.forEach(key -> watches.add(new WatchList.Watch(operation, () -> drop(key))));
+        for (int i = 0; i < distinct.size(); i++) {
+            K key = distinct.get(i);
+            watches.add(new WatchList.Watch(operation, () -> drop(key)));
+        }
         operation.watches(watches);
         if (!operation.isSatisfiedOrBroken() && watchAll(distinct, watches)) {
             ExpiryTimer timer = timers[Stripes.ofThisThread(timers.length)];

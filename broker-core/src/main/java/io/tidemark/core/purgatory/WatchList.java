@@ -106,7 +106,7 @@ final class WatchList {
 
     /** The operations that match {@code test}, in the order in which they were added. */
     synchronized List<DelayedOperation> select(Predicate<DelayedOperation> test) {
-        List<DelayedOperation> selected = new ArrayList<>();
+        List<DelayedOperation> selected = new ArrayList<>(1);
         for (Watch watch = first; watch != null; watch = watch.following) {
             if (test.test(watch.operation)) {
                 selected.add(watch.operation);

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * a partition at any time; everything else is for the one request in progress.
  */
 final class FetchSession {
+    /** So many fit the first table of a hash set. */
+    private static final int FEW_MARKS = 12;
+
     private final long id;
     private final Follower follower;
     private final String readerRack;
@@ -35,6 +38,9 @@ final class FetchSession {
 
     /** Partitions that wait for the throttle's tokens, oldest first. */
     private final LinkedHashSet<TopicPartition> held = new LinkedHashSet<>();
+
+    /** Whether partitions have left since the marks were last taken, so that there may have been more marks than now. */
+    private boolean hasForgotten;
 
     private int epoch;
     private boolean busy = true;
@@ -138,6 +144,7 @@ final class FetchSession {
     /** Applies the follower's changed and forgotten entries, and marks the changed ones. */
     synchronized void update(List<FetchEntry> changed, List<TopicPartition> forgotten) {
         for (TopicPartition partition : forgotten) {
+            hasForgotten = true;
             tracked.remove(partition);
             marked.remove(partition);
             held.remove(partition);
@@ -254,8 +261,13 @@ final class FetchSession {
                 taken.add(at);
             }
         }
-        // clear() takes time in proportion to the set's largest size, which is all partitions.
-        marked = new LinkedHashSet<>();
+        // clear() takes time in proportion to the set's largest size, which may be all partitions.
+        if (marked.size() > FEW_MARKS || hasForgotten) {
+            marked = new LinkedHashSet<>();
+        } else {
+            marked.clear();
+        }
+        hasForgotten = false;
         urgent = false;
         return taken;
     }

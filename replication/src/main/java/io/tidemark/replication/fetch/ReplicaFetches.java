@@ -76,8 +76,8 @@ final class ReplicaFetches {
     private static final class Pass {
         private final ReadScope reach;
         private final ReadLease lease;
-        private final List<ReplicaFetch.Result> results = new ArrayList<>();
-        private final List<Tracked> told = new ArrayList<>();
+        private final List<ReplicaFetch.Result> results;
+        private final List<Tracked> told;
         private final List<Tracked> untold = new ArrayList<>();
         private final ReadTime time = new ReadTime();
         private final int minBytes;
@@ -88,7 +88,9 @@ final class ReplicaFetches {
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(ReadScope reach, ReplicaFetch.Request request, long limitBytes) {
+        private Pass(ReadScope reach, ReplicaFetch.Request request, long limitBytes, int partitions) {
+            this.results = new ArrayList<>(partitions);
+            this.told = new ArrayList<>(partitions);
             this.lease = request.lease();
             this.minBytes = request.minBytes();
             this.reach = reach;
@@ -302,9 +304,10 @@ final class ReplicaFetches {
     }
 
     private Pass read(Exchange exchange, ReadScope reach) {
-        Pass pass =
-                new Pass(reach, exchange.request, Math.min(exchange.request.maxBytes(), settings.responseMaxBytes()));
-        for (Tracked at : exchange.session.takeMarked()) {
+        List<Tracked> marked = exchange.session.takeMarked();
+        long limitBytes = Math.min(exchange.request.maxBytes(), settings.responseMaxBytes());
+        Pass pass = new Pass(reach, exchange.request, limitBytes, marked.size());
+        for (Tracked at : marked) {
             Partition partition = exchange.session.source(at);
             if (partition != null) {
                 readOrSkip(exchange.session, pass, at, partition);
@@ -427,11 +430,9 @@ final class ReplicaFetches {
 
     private void deliver(Exchange exchange, Pass pass) {
         FetchSession session = exchange.session;
-        List<ReplicaFetch.Result> results = new ArrayList<>(exchange.refused);
-        results.addAll(pass.results);
-        for (ReplicaFetch.Result result : pass.results) {
-            session.told(result);
-        }
+        List<ReplicaFetch.Result> results = pass.results;
+        results.forEach(session::told);
+        results.addAll(0, exchange.refused);
         if (pass.throttledBytes > 0) {
             throttle.passed(pass.throttledBytes);
         }

@@ -291,8 +291,12 @@ final class FetcherState {
 
     /** Recomputes which partitions the throttle holds back. The cost depends on the throttled partitions only. */
     private void holdBack(long nowNs) {
+        Set<TopicPartition> throttled = throttle.shut(nowNs);
+        if (throttled.isEmpty() && held.isEmpty()) {
+            return;
+        }
         TreeSet<TopicPartition> shut = new TreeSet<>();
-        for (TopicPartition partition : throttle.shut(nowNs)) {
+        for (TopicPartition partition : throttled) {
             Entry entry = entries.get(partition);
             if (entry != null && entry.pausedUntil == null && isLimited(partition, entry)) {
                 shut.add(partition);
@@ -330,7 +334,7 @@ final class FetcherState {
     }
 
     private ReplicaFetch.Request request(Follower self, long nowNs) {
-        List<FetchEntry> changed = new ArrayList<>();
+        List<FetchEntry> changed = new ArrayList<>(dirty.size());
         List<TopicPartition> forgotten = new ArrayList<>();
         for (TopicPartition partition : dirty) {
             FetchEntry wanted = wanted(partition);
@@ -416,7 +420,7 @@ final class FetcherState {
 
     private List<FetcherStep> steps(List<ReplicaFetch.Result> results, long nowNs) {
         List<FetcherStep> steps = new ArrayList<>(results.size());
-        Set<TopicPartition> seen = new HashSet<>();
+        Set<TopicPartition> seen = new HashSet<>(2 * results.size());
         for (ReplicaFetch.Result result : results) {
             FetchEntry asked = told.get(result.partition());
             if (asked != null && asked.equals(wanted(result.partition())) && seen.add(result.partition())) {

@@ -314,7 +314,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         cancelAbandonment();
         List<FetcherStep> steps = state.onAnswer(answer, environment.clock().monotonicNs());
         onReachability(answer.error());
-        List<Partition> changed = new ArrayList<>();
+        List<Partition> changed = new ArrayList<>(steps.size());
         for (FetcherStep step : steps) {
             if (!stopped) {
                 carryOut(step, changed);

@@ -2,8 +2,8 @@ package io.tidemark.replication.follower;
 
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.throttle.ReplicationThrottle;
+import java.util.Collections;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -30,7 +30,7 @@ final class TargetThrottle {
     /** The partitions that may have to wait, each to be checked with {@link #limits}; empty while there are tokens. */
     SortedSet<TopicPartition> shut(long nowNs) {
         SortedSet<TopicPartition> received = throttle.received();
-        return received.isEmpty() || throttle.incoming().isOpen(nowNs, 0) ? new TreeSet<>() : received;
+        return received.isEmpty() || throttle.incoming().isOpen(nowNs, 0) ? Collections.emptySortedSet() : received;
     }
 
     /** When there are tokens again; {@code nowNs} if there are some. */

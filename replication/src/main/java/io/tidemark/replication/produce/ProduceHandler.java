@@ -30,6 +30,7 @@ import io.tidemark.runtime.Clock;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -138,8 +139,8 @@ public final class ProduceHandler {
             List<RefusedBatches.@Nullable Batch> sent,
             List<Written> written,
             Consumer<List<Produce.Result>> answer) {
-        List<DelayedProduce.Wait> waits = new ArrayList<>();
-        Set<TopicPartition> keys = new TreeSet<>();
+        List<DelayedProduce.Wait> waits = new ArrayList<>(written.size());
+        List<TopicPartition> keys = new ArrayList<>(written.size());
         for (Written part : written) {
             if (part.pending != null) {
                 waits.add(part.pending);
@@ -277,6 +278,9 @@ public final class ProduceHandler {
     }
 
     private static Set<TopicPartition> repeated(List<Produce.Part> parts) {
+        if (parts.size() < 2) {
+            return Collections.emptySet();
+        }
         Set<TopicPartition> seen = new TreeSet<>();
         Set<TopicPartition> repeated = new TreeSet<>();
         for (Produce.Part part : parts) {

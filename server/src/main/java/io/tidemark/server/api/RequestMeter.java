@@ -8,6 +8,7 @@ import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and times the requests of one rpc. Thread-safe. */
@@ -56,7 +57,7 @@ public final class RequestMeter {
 
     /** @param error the first error of the request's parts, or NONE */
     public void answered(long begunAtNs, ErrorCode error) {
-        total.record(Duration.ofNanos(Math.max(0, clock.monotonicNs() - begunAtNs)));
+        recordNs(total, clock.monotonicNs() - begunAtNs);
         requests.computeIfAbsent(error, this::counter).increment();
         if (error == ErrorCode.THROTTLED) {
             onThrottled.run();
@@ -75,7 +76,7 @@ public final class RequestMeter {
             local = timer;
         }
         long nowNs = clock.monotonicNs();
-        timer.record(Duration.ofNanos(Math.max(0, nowNs - begunAtNs)));
+        recordNs(timer, nowNs - begunAtNs);
         return nowNs;
     }
 
@@ -86,7 +87,11 @@ public final class RequestMeter {
             timer = phase("remote");
             remote = timer;
         }
-        timer.record(Duration.ofNanos(Math.max(0, clock.monotonicNs() - handledAtNs)));
+        recordNs(timer, clock.monotonicNs() - handledAtNs);
+    }
+
+    private static void recordNs(Timer timer, long elapsedNs) {
+        timer.record(Math.max(0, elapsedNs), TimeUnit.NANOSECONDS);
     }
 
     private Timer phase(String phase) {
