@@ -2,7 +2,10 @@ package io.tidemark.bench.compare;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import io.tidemark.bench.probe.Address;
 import io.tidemark.bench.probe.Probe;
+import io.tidemark.bench.probe.Produce;
+import io.tidemark.bench.probe.Window;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +42,25 @@ final class Client {
 
     long pid() throws IOException {
         return process().pid();
+    }
+
+    /** Ends whatever load it runs. */
+    void kill() throws InterruptedException {
+        if (process != null) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Returns when so many records are acknowledged in each partition, on average. */
+    void fill(Address address, String topic, int partitions, Produce.Shape shape, long records)
+            throws IOException, InterruptedException {
+        call("produce", address, new Produce(topic, partitions, 1, shape, 0, records * partitions));
+        call("result");
+    }
+
+    /** Waits until the load has stopped. */
+    Window.Result result() throws IOException, InterruptedException {
+        return call(Window.Result.class, () -> {}, "result");
     }
 
     void call(Object... request) throws IOException, InterruptedException {

@@ -6,23 +6,28 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /** Administers either system with Kafka's client. What fails or takes over 3 minutes throws {@link JobFailure}. */
 record ClusterAdmin(Address address, Clock clock) {
     private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     /** Returns whether it is done; is repeated otherwise, and after a retriable error. */
     private interface Step {
@@ -43,10 +48,7 @@ record ClusterAdmin(Address address, Clock clock) {
     void create(String topic, int partitions, int replicas, Map<String, String> configs)
             throws IOException, InterruptedException {
         NewTopic creation = new NewTopic(topic, partitions, (short) replicas).configs(configs);
-        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-        for (int partition = 0; partition < partitions; partition++) {
-            ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
-        }
+        Map<TopicPartition, OffsetSpec> ends = each(topic, partitions, OffsetSpec.latest());
         run(
                 "create topic " + topic,
                 admin -> {
@@ -54,6 +56,55 @@ record ClusterAdmin(Address address, Clock clock) {
                     return true;
                 },
                 admin -> admin.listOffsets(ends).all().get().size() == partitions);
+    }
+
+    private static Map<TopicPartition, OffsetSpec> each(String topic, int partitions, OffsetSpec spec) {
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            asked.put(new TopicPartition(topic, partition), spec);
+        }
+        return asked;
+    }
+
+    /** Returns when the sum of the partitions' offsets is at least that, with the sum. An offset that does not exist counts as 0. */
+    long awaitOffsets(String topic, int partitions, OffsetSpec spec, long atLeast)
+            throws IOException, InterruptedException {
+        AtomicLong sum = new AtomicLong();
+        run("wait for the offsets of " + topic, admin -> {
+            sum.set(admin.listOffsets(each(topic, partitions, spec)).all().get().values().stream()
+                    .mapToLong(found -> Math.max(0, found.offset()))
+                    .sum());
+            return sum.get() >= atLeast;
+        });
+        return sum.get();
+    }
+
+    /**
+     * Returns when the broker is in the in-sync sets of all partitions of the topics, or in none. While one topic is not that far it asks
+     * for that one alone, so that the asking costs the brokers little.
+     */
+    void awaitInSync(List<String> topics, int broker, boolean isInSync) throws IOException, InterruptedException {
+        List<String> left = new ArrayList<>(topics);
+        Predicate<TopicPartitionInfo> isDone =
+                partition -> partition.isr().stream().anyMatch(node -> node.id() == broker) == isInSync;
+        run("wait until broker " + broker + (isInSync ? " is in sync" : " is out of sync"), admin -> {
+            if (left.removeAll(matching(admin, List.of(left.get(0)), isDone))) {
+                left.removeAll(matching(admin, left, isDone));
+            }
+            return left.isEmpty();
+        });
+    }
+
+    /** The topics whose partitions all pass the test. */
+    private static List<String> matching(Admin admin, List<String> topics, Predicate<TopicPartitionInfo> test)
+            throws ExecutionException, InterruptedException {
+        if (topics.isEmpty()) {
+            return List.of();
+        }
+        return admin.describeTopics(topics).allTopicNames().get().values().stream()
+                .filter(topic -> topic.partitions().stream().allMatch(test))
+                .map(TopicDescription::name)
+                .toList();
     }
 
     /** Returns when its files are gone, so that their deletion overlaps no window. */

@@ -1,9 +1,11 @@
 package io.tidemark.bench.compare;
 
+import io.tidemark.bench.probe.Address;
 import io.tidemark.runtime.Clock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param heap of each broker, such as 1g
  * @param settings KEY=VALUE, for the brokers of both systems
  * @param jvmFlags for the brokers of both systems
- * @param certificates the directory that {@code certs.sh} has filled, for mutual TLS; null for plaintext
+ * @param tls null for plaintext
  */
 record ClusterPlan(
         Path distribution,
@@ -23,7 +25,15 @@ record ClusterPlan(
         List<String> settings,
         Tuning tuning,
         List<String> jvmFlags,
-        @Nullable Path certificates) {
+        @Nullable Tls tls) {
+    /**
+     * Mutual TLS between the brokers, and TLS for clients.
+     *
+     * @param certificates the directory that {@code certs.sh} has filled
+     * @param sasl whether Kafka's clients log in with a password instead of a certificate
+     */
+    record Tls(Path certificates, boolean sasl) {}
+
     /**
      * What applies to Tidemark alone.
      *
@@ -35,14 +45,29 @@ record ClusterPlan(
         static final Tuning NONE = new Tuning(1, Map.of(), List.of());
     }
 
-    ClusterPlan withCertificates(Path directory) {
-        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, jvmFlags, directory);
+    ClusterPlan withTls(Tls other) {
+        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, jvmFlags, other);
+    }
+
+    ClusterPlan withSettings(List<String> more) {
+        List<String> all = Stream.concat(settings.stream(), more.stream()).toList();
+        return new ClusterPlan(distribution, kafkaJars, heap, all, tuning, jvmFlags, tls);
+    }
+
+    boolean usesSasl() {
+        return tls != null && tls.sasl();
+    }
+
+    Address address(boolean grpc, String bootstrap) {
+        return new Address(
+                grpc, bootstrap, tls == null ? null : tls.certificates().toString(), usesSasl());
     }
 
     /** The brokers size themselves as on a machine with so many processors. */
     ClusterPlan withProcessors(int count) {
-        List<String> flags = List.of("-XX:ActiveProcessorCount=" + count);
-        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, flags, certificates);
+        List<String> flags = Stream.concat(jvmFlags.stream(), Stream.of("-XX:ActiveProcessorCount=" + count))
+                .toList();
+        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, flags, tls);
     }
 
     /** @param directory of the cluster, which does not exist yet */

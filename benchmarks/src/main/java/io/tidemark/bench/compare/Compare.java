@@ -12,11 +12,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,7 +65,9 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--phases",
             split = ",",
-            description = "of cold, steady, tls, failover, threads; default: all but threads")
+            converter = PhaseKey.class,
+            description =
+                    "of cold, steady, cold-disk, tls, sync, tiering, recovery, failover, threads; default: all but cold and threads")
     private List<Phase> phases = List.of();
 
     @Option(names = "--reps", description = "repetitions; default 3, and 1 with --short or --quick")
@@ -75,7 +79,9 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--quick", description = "smoke test: tiny sizes and one repetition")
     private boolean quick;
 
-    @Option(names = "--short", description = "15 minutes: short windows and warm-ups, and failover only if it is named")
+    @Option(
+            names = "--short",
+            description = "short windows and warm-ups, and recovery and failover only if they are named")
     private boolean brief;
 
     @Option(names = "--window", description = "seconds that each sample measures; default 6, and 3 with --short")
@@ -85,6 +91,11 @@ public final class Compare implements Callable<Integer> {
             names = "--warm-up",
             description = "limit of each system's warm-up in seconds; default 600, and 40 with --short")
     private @Nullable Integer warmUpSeconds;
+
+    @Option(
+            names = "--brief-warm-up",
+            description = "the same in the phases other than steady; default 45, and 10 with --short")
+    private @Nullable Integer briefWarmUpSeconds;
 
     @Option(names = "--profile", description = "run async-profiler on broker 1 during each window")
     private boolean profile;
@@ -99,11 +110,17 @@ public final class Compare implements Callable<Integer> {
             description = "seconds that each load of the threads phase runs before its window; default 15")
     private @Nullable Integer threadsWarmUpSeconds;
 
-    @Option(names = "--baseline", description = "an older unpacked Tidemark, the third system of the steady phase")
+    @Option(
+            names = "--baseline",
+            description = "an older unpacked Tidemark, the third system of the steady and failover phases")
     private @Nullable Path baseline;
 
     @Option(names = "--distribution", description = "an unpacked Tidemark to measure; nothing is built")
     private @Nullable Path distribution;
+
+    /** The script starts this process with it. */
+    @Option(names = "--java-home", description = "the JDK of all brokers and clients; default: JAVA_HOME")
+    private Path javaHome = OWN_JAVA;
 
     @Option(
             names = "--broker-java-home",
@@ -172,12 +189,21 @@ public final class Compare implements Callable<Integer> {
 
     private final Clock clock = new SystemClock();
 
+    /** Reads a phase by its key. */
+    static final class PhaseKey implements CommandLine.ITypeConverter<Phase> {
+        @Override
+        public Phase convert(String key) {
+            return Stream.of(Phase.values())
+                    .filter(phase -> phase.key().equalsIgnoreCase(key))
+                    .findFirst()
+                    .orElseThrow(() -> new CommandLine.TypeConversionException("there is no phase " + key));
+        }
+    }
+
     /** Runs the command. */
     public static void main(String[] words) {
         System.setProperty("ROWS", String.join(" ", Row.keys()));
-        System.exit(new CommandLine(new Compare())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(words));
+        System.exit(new CommandLine(new Compare()).execute(words));
     }
 
     @Override
@@ -219,17 +245,20 @@ public final class Compare implements Callable<Integer> {
         int reps = Objects.requireNonNullElse(repetitions, quick || brief ? 1 : 3);
         Workload sizes = quick ? Workload.QUICK : brief ? Workload.SHORT : Workload.FULL;
         Workload workload = sizes.with(
-                windowSeconds == null ? sizes.window() : Duration.ofSeconds(windowSeconds),
-                warmUpSeconds == null ? sizes.warmUpLimit() : Duration.ofSeconds(warmUpSeconds),
-                threadsWarmUpSeconds == null ? sizes.threadsWarmUp() : Duration.ofSeconds(threadsWarmUpSeconds));
+                        windowSeconds == null ? sizes.window() : Duration.ofSeconds(windowSeconds),
+                        warmUpSeconds == null ? sizes.warmUpLimit() : Duration.ofSeconds(warmUpSeconds),
+                        threadsWarmUpSeconds == null ? sizes.threadsWarmUp() : Duration.ofSeconds(threadsWarmUpSeconds))
+                .withBriefWarmUp(
+                        briefWarmUpSeconds == null ? sizes.briefWarmUp() : Duration.ofSeconds(briefWarmUpSeconds));
         int killsEach = Objects.requireNonNullElse(kills, quick || brief ? 1 : 5);
         require(
                 reps > 0 && zooKeepers > 0 && killsEach > 0 && workload.window().toSeconds() > 0,
                 "--reps, --window, --zookeepers and --kills must be at least 1");
         require(
                 !workload.warmUpLimit().isNegative()
+                        && !workload.briefWarmUp().isNegative()
                         && !workload.threadsWarmUp().isNegative(),
-                "--warm-up and --threads-warm-up must not be negative");
+                "--warm-up, --brief-warm-up and --threads-warm-up must not be negative");
         require(quietPercent >= 0 && quietWaitSeconds >= 0, "--quiet-percent and --quiet-wait must not be negative");
         require(
                 HEAP.matcher(brokerHeap).matches() && HEAP.matcher(clientHeap).matches(),
@@ -257,14 +286,15 @@ public final class Compare implements Callable<Integer> {
     private List<Row> selectedRows() {
         List<Phase> chosen = phases.isEmpty() ? List.of(Phase.values()) : phases;
         if (phases.isEmpty() && rows.isEmpty()) {
-            chosen = brief
-                    ? List.of(Phase.COLD, Phase.STEADY, Phase.TLS)
-                    : List.of(Phase.COLD, Phase.STEADY, Phase.TLS, Phase.FAILOVER);
+            chosen = List.copyOf(EnumSet.range(Phase.STEADY, brief ? Phase.TIERING : Phase.FAILOVER));
         }
         try {
             List<Row> selected = Row.select(rows.isEmpty() ? Row.keys() : rows, chosen);
             require(!selected.isEmpty(), "none of these --rows belongs to these --phases");
-            require(baseline == null || has(selected, Phase.STEADY), "--baseline needs a row of the steady phase");
+            require(
+                    baseline == null
+                            || selected.stream().anyMatch(row -> row.phase().runsOn(Settings.BASELINE)),
+                    "--baseline needs a row of the steady phase, or a failover");
             require(!profileLocks || has(selected, Phase.THREADS), "--profile-locks needs a row of the threads phase");
             return selected;
         } catch (IllegalArgumentException e) {
@@ -276,19 +306,19 @@ public final class Compare implements Callable<Integer> {
         return selected.stream().anyMatch(row -> row.phase() == phase);
     }
 
-    private ClusterPlan plan(Path tidemark, Path javaHome, String flags, List<String> config) throws IOException {
+    private ClusterPlan plan(Path tidemark, Path java, String flags, List<String> config) throws IOException {
         Map<String, String> environment = Map.of(
                 TidemarkContender.JAVA_VARIABLE,
-                javaHome.toAbsolutePath().toString(),
+                java.toAbsolutePath().toString(),
                 TidemarkContender.FLAGS_VARIABLE,
-                (profile ? Profiler.JVM_FLAGS + " " : "") + flags);
+                flags);
         return new ClusterPlan(
                 tidemark.toRealPath(),
                 kafkaJars.toRealPath(),
                 brokerHeap,
                 List.of("log.segment.delete.delay.ms=200", "group.initial.rebalance.delay.ms=0"),
                 new ClusterPlan.Tuning(zooKeepers, environment, config),
-                List.of(),
+                profile ? Profiler.JVM_FLAGS : List.of(),
                 null);
     }
 
@@ -304,6 +334,7 @@ public final class Compare implements Callable<Integer> {
         json.addProperty("cores", Runtime.getRuntime().availableProcessors());
         json.addProperty("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         json.addProperty("java", System.getProperty("java.vm.version"));
+        json.addProperty("javaHome", javaHome.toString());
         json.addProperty("kafka", kafkaJars.getFileName().toString());
         json.addProperty("distribution", Objects.toString(distribution, "built"));
         json.addProperty("baseline", Objects.toString(baseline, null));

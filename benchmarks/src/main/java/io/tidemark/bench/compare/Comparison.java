@@ -19,6 +19,9 @@ final class Comparison {
     /** The compilers' share is taken over whole passes through the loads, which last at least this long together. */
     private static final int WARM_UP_ROUND_SECONDS = 30;
 
+    /** Names the second client, which all systems share. */
+    private static final String PRODUCERS = "producers";
+
     private final Settings settings;
     private final Workload workload;
     private final Instruments instruments;
@@ -31,6 +34,11 @@ final class Comparison {
     private final Map<Job, Map<String, Double>> rates = new EnumMap<>(Job.class);
     /** Also read by the shutdown hook. */
     private final List<Contender> started = new CopyOnWriteArrayList<>();
+
+    /** A phase, or one system's share of it. */
+    private interface Part {
+        void run() throws IOException, InterruptedException;
+    }
 
     Comparison(Settings settings, Instruments instruments, Results results) throws IOException {
         this.settings = settings;
@@ -47,21 +55,47 @@ final class Comparison {
         for (Phase phase : Phase.values()) {
             List<Job> jobs = Row.jobs(settings.rows(), phase);
             if (!jobs.isEmpty()) {
-                switch (phase) {
-                    case COLD -> cold(jobs);
-                    case STEADY -> warm(phase, jobs, workload.warmUpLimit());
-                    case TLS -> warm(phase, jobs, workload.briefWarmUp());
-                    case FAILOVER -> failover(jobs);
-                    case THREADS -> threads(jobs);
-                }
-            }
-            // The steady phase goes on with the last cold clusters.
-            if (phase != Phase.COLD) {
-                stopAll();
+                long startNs = instruments.clock().monotonicNs();
+                survive(phase, "all", () -> run(phase, jobs));
+                System.err.printf("compare: %s took %.0f s%n", phase.key(), instruments.secondsSince(startNs));
             }
         }
-        if (!settings.keep()) {
+        stopAll();
+        if (!settings.keep() && !results.hasFailure()) {
             Workspace.remove(settings.clusters());
+        }
+    }
+
+    private void run(Phase phase, List<Job> jobs) throws IOException, InterruptedException {
+        for (String system : List.copyOf(running.keySet())) {
+            if (!phase.keepsClusters() || !phase.runsOn(system)) {
+                stop(system);
+            }
+        }
+        deleteLargeTopics();
+        switch (phase) {
+            case COLD -> cold(jobs);
+            case STEADY -> warm(phase, jobs, workload.warmUpLimit());
+            case COLD_DISK, TLS, SYNC, TIERING -> warm(phase, jobs, workload.briefWarmUp());
+            case RECOVERY -> recovery(jobs);
+            case FAILOVER -> failover(jobs);
+            case THREADS -> threads(jobs);
+        }
+    }
+
+    /** If the part fails, that is a sample, and the run goes on without the clusters and loads that the part has left. */
+    private void survive(Phase phase, String system, Part part) throws IOException, InterruptedException {
+        try {
+            part.run();
+        } catch (IOException | RuntimeException e) {
+            tool.requireOpen();
+            JobFailure failure = e instanceof JobFailure known ? known : new JobFailure(e.toString());
+            results.add(Sample.failed(new Sample.Id(phase, system, Job.REST_OF_PHASE, 0), failure));
+            for (Client client : clients.values()) {
+                client.kill();
+            }
+            started.forEach(Contender::kill);
+            stopAll();
         }
     }
 
@@ -103,23 +137,19 @@ final class Comparison {
             results.add(warmUp(phase, Objects.requireNonNull(running.get(system)), jobs, limit));
         }
         alternate(phase, jobs.stream().filter(job -> !job.changesCluster()).toList(), settings.repetitions());
-        List<Job> late = jobs.stream().filter(Job::changesCluster).toList();
-        for (int i = 0; i < late.size(); i++) {
-            prepareFor(late.subList(i, late.size()));
-            alternate(phase, List.of(late.get(i)), settings.repetitions());
+        for (Job job : jobs.stream().filter(Job::changesCluster).toList()) {
+            // That one goes on with the topic of its full load.
+            if (job != Job.FAN_OUT) {
+                deleteLargeTopics();
+            }
+            // The full load is no row: it only gives the rate.
+            alternate(phase, List.of(job), job == Job.FAN_OUT_FULL ? 1 : settings.repetitions());
         }
     }
 
-    /** Stops the clusters that run none of the remaining jobs, and clears the others for the first of them. */
-    private void prepareFor(List<Job> remaining) throws IOException, InterruptedException {
-        for (JobRunner runner : List.copyOf(running.values())) {
-            String system = runner.contender().name();
-            if (remaining.stream().noneMatch(job -> job.runsOn(system))) {
-                stop(system);
-            } else if (remaining.get(0) != Job.FAN_OUT) {
-                // That one goes on with the topic of its full load.
-                runner.deleteLargeTopics();
-            }
+    private void deleteLargeTopics() throws IOException, InterruptedException {
+        for (JobRunner runner : running.values()) {
+            runner.deleteLargeTopics();
         }
     }
 
@@ -136,15 +166,33 @@ final class Comparison {
         if (job == Job.FLOOR) {
             results.add(floor(new Sample.Id(phase, Floor.NAME, job, repetition)));
         }
+        Workload sizes = job == Job.FAN_OUT_FULL ? workload.forOnlyRun() : workload;
         for (String system : settings.systems(phase, repetition)) {
             JobRunner runner = running.get(system);
             if (runner != null) {
-                attempt(runner, new Run(new Sample.Id(phase, system, job, repetition), workload, halfLoad(job), true));
+                attempt(runner, new Run(new Sample.Id(phase, system, job, repetition), sizes, halfLoad(job), true));
             }
         }
     }
 
-    /** Both clusters are up, so that Kafka's kills fill the time that must pass between two kills of a Tidemark broker. */
+    /** One cluster at a time, because an idle one with so many partitions would take processor time from the other. */
+    private void recovery(List<Job> jobs) throws IOException, InterruptedException {
+        for (String system : settings.systems(Phase.RECOVERY, 1)) {
+            survive(Phase.RECOVERY, system, () -> recover(start(Phase.RECOVERY, system), jobs));
+            stop(system);
+        }
+    }
+
+    private void recover(JobRunner runner, List<Job> jobs) throws IOException, InterruptedException {
+        for (Job job : jobs) {
+            for (int repetition = 1; repetition <= settings.repetitions(); repetition++) {
+                Sample.Id id = new Sample.Id(Phase.RECOVERY, runner.contender().name(), job, repetition);
+                results.add(runner.run(new Run(id, workload, 0, true)));
+            }
+        }
+    }
+
+    /** All clusters are up, so that Kafka's kills fill the time that must pass between two kills of a Tidemark broker. */
     private void failover(List<Job> jobs) throws IOException, InterruptedException {
         for (String system : settings.systems(Phase.FAILOVER, 1)) {
             start(Phase.FAILOVER, system);
@@ -160,7 +208,7 @@ final class Comparison {
                 JobRunner runner = running.get(system);
                 if (job == Job.THREADS_TLS) {
                     stop(system);
-                    runner = start(Phase.THREADS, system, plan.withCertificates(certificates()));
+                    runner = start(Phase.THREADS, system, plan.withTls(new ClusterPlan.Tls(certificates(), false)));
                 } else if (runner == null) {
                     runner = start(Phase.THREADS, system, plan);
                 }
@@ -244,8 +292,9 @@ final class Comparison {
     }
 
     private JobRunner start(Phase phase, String system) throws IOException, InterruptedException {
-        ClusterPlan plan = settings.plan(system);
-        return start(phase, system, phase == Phase.TLS ? plan.withCertificates(certificates()) : plan);
+        ClusterPlan plan = settings.plan(system).withSettings(phase.settings(system));
+        return start(
+                phase, system, phase == Phase.TLS ? plan.withTls(new ClusterPlan.Tls(certificates(), true)) : plan);
     }
 
     private JobRunner start(Phase phase, String system, ClusterPlan plan) throws IOException, InterruptedException {
@@ -254,7 +303,7 @@ final class Comparison {
         Contender contender = plan.contender(system, directory, tool, instruments.clock());
         started.add(contender);
         contender.start();
-        JobRunner runner = new JobRunner(contender, client(phase, system), tool, instruments);
+        JobRunner runner = new JobRunner(contender, client(phase, system), client(phase, PRODUCERS), tool, instruments);
         running.put(system, runner);
         return runner;
     }

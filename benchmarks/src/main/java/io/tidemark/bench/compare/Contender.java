@@ -20,6 +20,19 @@ interface Contender {
     /** Starts a broker again that was killed; returns when all brokers are live. */
     void restart(int broker) throws IOException, InterruptedException;
 
+    /**
+     * Starts the process of a broker that was killed, and waits for nothing. Not to be mixed with {@link #restart}.
+     *
+     * @param jvmFlags further ones, for this process alone
+     */
+    void launch(int broker, List<String> jvmFlags) throws IOException;
+
+    /** SIGKILL; returns when the process is gone. */
+    void killBroker(int broker);
+
+    /** Deletes all replicas of a broker that was killed. The cluster's metadata stays. */
+    void wipe(int broker) throws IOException;
+
     /** SIGKILL for everything that it started, without asking. */
     void kill();
 

@@ -6,6 +6,8 @@ import java.util.Locale;
 
 /** What gives a sample. Jobs run in this order. Those named {@code GRPC} use Tidemark's own client, the others Kafka's. */
 enum Job {
+    /** Stands for the rest of a phase that ended early. */
+    REST_OF_PHASE,
     WARM_UP,
     PRODUCE_100B_16K,
     GRPC_100B_16K,
@@ -20,11 +22,17 @@ enum Job {
     CONSUME_SEALED,
     LATENCY,
     GRPC_LATENCY,
+    CATCH_UP,
+    CATCH_UP_BESIDE_PRODUCERS,
+    UNTIERED,
+    TIERED,
     MEMORY,
     FAN_OUT_FULL,
     FAN_OUT,
     PARTITIONS,
     SPARSE,
+    RESTART,
+    REBUILD,
     FAILOVER_LEADER,
     FAILOVER_CONTROLLER,
     FAILOVER_FOLLOWER,
@@ -64,11 +72,7 @@ enum Job {
     }
 
     boolean runsOn(String system) {
-        return switch (this) {
-            case FLOOR -> false;
-            case FAN_OUT_FULL, FAN_OUT, SPARSE -> !system.equals(Settings.BASELINE);
-            default -> !usesGrpc() || !system.equals(Settings.KAFKA);
-        };
+        return this != FLOOR && (!usesGrpc() || !system.equals(Settings.KAFKA));
     }
 
     /** Whether it is a load that leaves the cluster as it was. */
@@ -81,8 +85,16 @@ enum Job {
         return switch (this) {
             case PRODUCE_100B_16K, GRPC_100B_16K -> new Shape(100, 16 << 10, false);
             case PRODUCE_100B_256K -> new Shape(100, 256 << 10, false);
-            case PRODUCE_1K_256K, FLOOR, CONSUME_HOT, GRPC_CONSUME, CONSUME_SEALED, THREADS_CONSUME ->
-                new Shape(1024, 256 << 10, false);
+            case PRODUCE_1K_256K,
+                    FLOOR,
+                    CONSUME_HOT,
+                    GRPC_CONSUME,
+                    CONSUME_SEALED,
+                    CATCH_UP,
+                    CATCH_UP_BESIDE_PRODUCERS,
+                    UNTIERED,
+                    TIERED,
+                    THREADS_CONSUME -> new Shape(1024, 256 << 10, false);
             default -> new Shape(1024, 16 << 10, this == ZSTD);
         };
     }

@@ -7,7 +7,6 @@ import io.tidemark.bench.probe.Kill;
 import io.tidemark.bench.probe.Produce;
 import io.tidemark.bench.probe.Window;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -27,6 +26,7 @@ final class JobRunner {
 
     private static final String MANY_TOPIC = "many";
     private static final String FAN_OUT_TOPIC = "fan-out";
+    private static final String SPARSE_TOPIC = "sparse";
 
     /** Each has a partition of its own. */
     private static final int FAN_OUT_PRODUCERS = 64;
@@ -44,6 +44,8 @@ final class JobRunner {
     private final Tool tool;
     private final Instruments instruments;
     private final ClusterAdmin admin;
+    private final CatchUpRunner catchUp;
+    private final RecoveryRunner recovery;
     private final Set<String> keptTopics = new HashSet<>();
     private final Map<Integer, Long> sparedUntilMs = new TreeMap<>();
     private final Map<Job, Double> rates = new EnumMap<>(Job.class);
@@ -62,12 +64,15 @@ final class JobRunner {
         }
     }
 
-    JobRunner(Contender contender, Client client, Tool tool, Instruments instruments) {
+    /** @param producers a second client, for a load beside the measured one */
+    JobRunner(Contender contender, Client client, Client producers, Tool tool, Instruments instruments) {
         this.contender = contender;
         this.client = client;
         this.tool = tool;
         this.instruments = instruments;
         this.admin = new ClusterAdmin(contender.address(false), instruments.clock());
+        this.catchUp = new CatchUpRunner(contender, client, producers, tool, instruments, admin);
+        this.recovery = new RecoveryRunner(contender, client, tool, instruments);
         this.startedNs = instruments.clock().monotonicNs();
     }
 
@@ -93,6 +98,9 @@ final class JobRunner {
                         run,
                         "sealed",
                         Map.of("segment.bytes", "" + run.workload().sealedSegmentBytes()));
+            case CATCH_UP, CATCH_UP_BESIDE_PRODUCERS -> catchUp.run(run);
+            case UNTIERED, TIERED -> new TieringRunner(admin, load -> measure(run, "produce", load)).run(run.job());
+            case RESTART, REBUILD -> recovery.run(run);
             case PARTITIONS -> produceToMany(run);
             case FAN_OUT_FULL, FAN_OUT -> fanOut(run);
             case SPARSE -> sparse(run);
@@ -108,7 +116,7 @@ final class JobRunner {
 
     /** Deletes the topics of many partitions, so that the next job does not pay for their replication. */
     void deleteLargeTopics() throws IOException, InterruptedException {
-        for (String topic : List.of(FAN_OUT_TOPIC, MANY_TOPIC)) {
+        for (String topic : List.of(FAN_OUT_TOPIC, MANY_TOPIC, SPARSE_TOPIC)) {
             if (keptTopics.remove(topic)) {
                 delete(topic);
             }
@@ -168,7 +176,7 @@ final class JobRunner {
     private Sample sparse(Run run) throws IOException, InterruptedException {
         int partitions = run.workload().sparsePartitions();
         var load = new EndToEnd.Load(
-                "sparse",
+                SPARSE_TOPIC,
                 partitions,
                 SPARSE_WRITTEN_PARTITIONS,
                 1,
@@ -189,9 +197,7 @@ final class JobRunner {
         long stored = run.workload().storedRecords();
         if (!keptTopics.contains(topic)) {
             admin.create(topic, Workload.PARTITIONS, configs);
-            Produce fill = new Produce(topic, Workload.PARTITIONS, 1, shape, 0, stored * Workload.PARTITIONS);
-            client.call("produce", contender.address(false), fill);
-            client.call("result");
+            client.fill(contender.address(false), topic, Workload.PARTITIONS, shape, stored);
             keptTopics.add(topic);
         }
         long rewindAt = (long) (stored * READ_SHARE);
@@ -201,9 +207,7 @@ final class JobRunner {
     private Sample measure(Run run, String command, Object load) throws IOException, InterruptedException {
         long profiled = contender.brokerPids().values().iterator().next();
         if (run.counts()) {
-            // Else the kernel would write an earlier job's data to the disk during this one.
-            String directory = contender.logDirectories().get(0).toString();
-            tool.run("sync", List.of("sync", "--file-system", directory), Duration.ofMinutes(2));
+            tool.sync(contender.logDirectories().get(0));
         }
         // Waiting would let cold brokers finish compiling.
         if (run.counts() && run.id().phase() != Phase.COLD) {
@@ -223,7 +227,7 @@ final class JobRunner {
         if (run.counts()) {
             instruments.profiler().stop(profiled, run.id().key());
         }
-        Window.Result result = client.call(Window.Result.class, () -> {}, "result");
+        Window.Result result = client.result();
         if (result.records() == 0 && run.counts()) {
             throw new JobFailure("no record was acknowledged or received within the window");
         }

@@ -39,7 +39,7 @@ final class JsonReport {
         json.addProperty("row", row.key());
         json.addProperty("title", row.title());
         json.addProperty("metric", row.metric().key());
-        json.addProperty("target", row.target().text(row.metric()));
+        json.addProperty("target", summary.target());
         // Named after the system: kafka, floor, or reference where Tidemark is compared with itself.
         String system = row.reference().system();
         json.add(system.equals(Settings.TIDEMARK) ? "reference" : system, tree(summary.reference()));

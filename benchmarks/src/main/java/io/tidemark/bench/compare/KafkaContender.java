@@ -1,11 +1,13 @@
 package io.tidemark.bench.compare;
 
+import io.tidemark.bench.disk.Workspace;
 import io.tidemark.bench.probe.Address;
 import io.tidemark.cli.dev.FreePorts;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -22,6 +26,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class KafkaContender implements Contender {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final String LOOPBACK = "127.0.0.1:";
+    private static final Set<String> QUORUM_FILES =
+            Set.of("__cluster_metadata-0", "bootstrap.checkpoint", "meta.properties");
     /** Sixteen bytes, as Kafka wants them. */
     private static final String CLUSTER_ID = Base64.getUrlEncoder()
             .withoutPadding()
@@ -34,6 +40,7 @@ final class KafkaContender implements Contender {
     private final ProcFs proc;
     private final List<String> brokerAddresses = new ArrayList<>();
     private final List<String> controllerAddresses = new ArrayList<>();
+    private final List<String> saslAddresses = new ArrayList<>();
     /** Concurrent, because an interrupted comparison kills them from another thread. */
     private final SortedMap<Integer, Detached> brokers = new ConcurrentSkipListMap<>();
 
@@ -55,47 +62,66 @@ final class KafkaContender implements Contender {
 
     @Override
     public void start() throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.of(new SystemRandomness()).find(2 * Workload.REPLICAS);
+        List<Integer> ports = FreePorts.of(new SystemRandomness()).find(3 * Workload.REPLICAS);
         for (int i = 0; i < Workload.REPLICAS; i++) {
-            brokerAddresses.add(LOOPBACK + ports.get(2 * i));
-            controllerAddresses.add(LOOPBACK + ports.get(2 * i + 1));
+            brokerAddresses.add(LOOPBACK + ports.get(3 * i));
+            controllerAddresses.add(LOOPBACK + ports.get(3 * i + 1));
+            saslAddresses.add(LOOPBACK + ports.get(3 * i + 2));
         }
         for (int id = 1; id <= Workload.REPLICAS; id++) {
             Files.createDirectories(node(id));
             Files.write(config(id), properties(id));
-            tool.run(
-                    "kafka-format",
-                    kafka(
-                            List.of("-XX:TieredStopAtLevel=1"),
-                            "kafka.tools.StorageTool",
-                            "format",
-                            "-t",
-                            CLUSTER_ID,
-                            "-c",
-                            config(id).toString()),
-                    START_LIMIT);
+            format(id);
         }
         for (int id = 1; id <= Workload.REPLICAS; id++) {
-            launch(id);
+            launch(id, List.of());
         }
         awaitReady();
     }
 
+    private void format(int id) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(
+                List.of("format", "-t", CLUSTER_ID, "-c", config(id).toString()));
+        if (plan.usesSasl()) {
+            words.add("--add-scram");
+            words.add("%s=[name=%s,password=%s]".formatted(Address.MECHANISM, Address.USER, Address.PASSWORD));
+        }
+        tool.run(
+                "kafka-format",
+                kafka(List.of("-XX:TieredStopAtLevel=1"), "kafka.tools.StorageTool", words),
+                START_LIMIT);
+    }
+
     @Override
     public void restart(int broker) throws IOException, InterruptedException {
-        Detached before = brokers.get(broker);
-        if (before != null) {
-            before.kill(proc);
-        }
-        launch(broker);
+        killBroker(broker);
+        launch(broker, List.of());
         awaitReady();
+    }
+
+    @Override
+    public void killBroker(int broker) {
+        Objects.requireNonNull(brokers.get(broker)).kill(proc);
+    }
+
+    /** The node is also a member of the controllers' quorum, and keeps that log as Tidemark's ZooKeeper does. */
+    @Override
+    public void wipe(int broker) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(node(broker).resolve("data"))) {
+            for (Path file : files) {
+                if (!QUORUM_FILES.contains(file.getFileName().toString())) {
+                    Workspace.remove(file);
+                }
+            }
+        }
     }
 
     private void awaitReady() throws IOException, InterruptedException {
         new ClusterAdmin(address(false), clock).awaitBrokers();
     }
 
-    private void launch(int id) throws IOException {
+    @Override
+    public void launch(int id, List<String> jvmFlags) throws IOException {
         List<String> flags = new ArrayList<>(List.of(
                 "-Xms" + plan.heap(),
                 "-Xmx" + plan.heap(),
@@ -105,7 +131,8 @@ final class KafkaContender implements Contender {
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-Djava.awt.headless=true"));
         flags.addAll(plan.jvmFlags());
-        List<String> command = kafka(flags, "kafka.Kafka", config(id).toString());
+        flags.addAll(jvmFlags);
+        List<String> command = kafka(flags, "kafka.Kafka", List.of(config(id).toString()));
         Detached broker = Detached.start(command, node(id), config(id).toString());
         brokers.put(id, broker);
         if (killed) {
@@ -119,16 +146,18 @@ final class KafkaContender implements Contender {
         for (int i = 0; i < controllerAddresses.size(); i++) {
             voters.append(i == 0 ? "" : ",").append(i + 1).append('@').append(controllerAddresses.get(i));
         }
-        String protocol = plan.certificates() == null ? "PLAINTEXT" : "SSL";
+        String protocol = plan.tls() == null ? "PLAINTEXT" : "SSL";
+        String listeners =
+                "BROKER://" + brokerAddresses.get(at) + (plan.usesSasl() ? ",CLIENT://" + saslAddresses.get(at) : "");
         List<String> lines = new ArrayList<>(List.of(
                 "process.roles=broker,controller",
                 "node.id=" + id,
                 "controller.quorum.voters=" + voters,
-                "listeners=BROKER://" + brokerAddresses.get(at) + ",CONTROLLER://" + controllerAddresses.get(at),
-                "advertised.listeners=BROKER://" + brokerAddresses.get(at),
+                "listeners=" + listeners + ",CONTROLLER://" + controllerAddresses.get(at),
+                "advertised.listeners=" + listeners,
                 "controller.listener.names=CONTROLLER",
                 "inter.broker.listener.name=BROKER",
-                "listener.security.protocol.map=CONTROLLER:PLAINTEXT,BROKER:" + protocol,
+                "listener.security.protocol.map=CONTROLLER:PLAINTEXT,CLIENT:SASL_SSL,BROKER:" + protocol,
                 "log.dirs=" + node(id).resolve("data"),
                 "default.replication.factor=" + Workload.REPLICAS,
                 "min.insync.replicas=2",
@@ -140,10 +169,17 @@ final class KafkaContender implements Contender {
                 "log.initial.task.delay.ms=1000",
                 "auto.create.topics.enable=false"));
         lines.addAll(plan.settings());
-        Path certificates = plan.certificates();
-        if (certificates != null) {
+        if (plan.usesSasl()) {
+            lines.add("sasl.enabled.mechanisms=" + Address.MECHANISM);
+            lines.add("listener.name.client.%s.sasl.jaas.config=%s required;"
+                    .formatted(Address.MECHANISM.toLowerCase(Locale.ROOT), Address.LOGIN_MODULE));
+        }
+        ClusterPlan.Tls tls = plan.tls();
+        if (tls != null) {
+            Path certificates = tls.certificates();
             lines.addAll(List.of(
                     "ssl.client.auth=required",
+                    "ssl.cipher.suites=" + Address.CIPHER,
                     "ssl.truststore.type=PEM",
                     "ssl.truststore.location=" + certificates.resolve("ca.crt"),
                     "ssl.keystore.type=PEM",
@@ -177,7 +213,7 @@ final class KafkaContender implements Contender {
 
     @Override
     public Address address(boolean grpc) {
-        return new Address(grpc, String.join(",", brokerAddresses), Objects.toString(plan.certificates(), null));
+        return plan.address(grpc, String.join(",", plan.usesSasl() ? saslAddresses : brokerAddresses));
     }
 
     @Override
@@ -185,8 +221,8 @@ final class KafkaContender implements Contender {
         return brokers.keySet().stream().map(id -> node(id).resolve("data")).toList();
     }
 
-    private List<String> kafka(List<String> flags, String mainClass, String... arguments) {
-        return JavaCommands.java(flags, plan.kafkaJars() + "/*", mainClass, List.of(arguments));
+    private List<String> kafka(List<String> flags, String mainClass, List<String> arguments) {
+        return JavaCommands.java(flags, plan.kafkaJars() + "/*", mainClass, arguments);
     }
 
     private Path node(int id) {

@@ -20,6 +20,12 @@ enum Metric {
     DATA_PATH_CPU_SECONDS_PER_GB("dataPathCpuSecondsPerGb", "s/GB", 2),
     DATA_PATH_CPU_MS_PER_TRANSACTION("dataPathCpuMsPerTransaction", "ms/transaction", 2),
     TRANSACTIONS_PER_SECOND("transactionsPerSecond", "transactions/s", 0),
+    PRODUCED_PER_SECOND("producedRecordsPerSecond", "rec/s", 0),
+    DISK_READ_PERCENT("diskReadPercent", "%", 0),
+    UPLOADED_PERCENT("uploadedPercent", "%", 0),
+    IN_SYNC_SECONDS("inSyncSeconds", "s", 1),
+    OUT_OF_SYNC_SECONDS("outOfSyncSeconds", "s", 1),
+    BROKER_CPU_SECONDS("brokerCpuSeconds", "s", 1),
     AGE_SECONDS("clusterAgeSeconds", "s", 0),
     WARM_UP_SECONDS("warmUpSeconds", "s", 0),
     MEASURED_MS("measuredMs", "ms", 0),
@@ -51,12 +57,13 @@ enum Metric {
             values.put(BROKER_CPU_MS_PER_SECOND, 1000 * usage.cluster().total() / usage.wallSeconds());
         }
         if (job.isAtHalfLoad()) {
-            values.put(P50_MS, result.p50Ms());
-            values.put(P99_MS, result.p99Ms());
-            values.put(P999_MS, result.p999Ms());
-            values.put(MAX_MS, result.maxMs());
+            values.putAll(latencies(result));
         }
         return values;
+    }
+
+    static Map<Metric, Double> latencies(Window.Result result) {
+        return Map.of(P50_MS, result.p50Ms(), P99_MS, result.p99Ms(), P999_MS, result.p999Ms(), MAX_MS, result.maxMs());
     }
 
     /** The figures of a window of {@link Phase#THREADS}. */

@@ -9,6 +9,8 @@ final class Notes {
     /** Smaller pools are in the JSON only. */
     private static final double LISTED_POOL_PERCENT = 1;
 
+    private static final String DISK_READS = "read from the disk, of what was consumed";
+
     private Notes() {}
 
     /** Lines, each with its line break. */
@@ -34,8 +36,22 @@ final class Notes {
             case FAN_OUT_FULL -> rate(sample, "Full load of 64 producers", "delivered to each group");
             case FAN_OUT -> rate(sample, "Half load of 64 producers", "delivered to each group");
             case SPARSE -> rate(sample, "Consumer of 5,000 partitions", "delivered");
+            case CATCH_UP -> figure(sample, Metric.DISK_READ_PERCENT, DISK_READS);
+            case CATCH_UP_BESIDE_PRODUCERS ->
+                Stream.concat(
+                        figure(sample, Metric.DISK_READ_PERCENT, DISK_READS),
+                        figure(sample, Metric.PRODUCED_PER_SECOND, "produced meanwhile"));
+            case TIERED -> figure(sample, Metric.UPLOADED_PERCENT, "uploaded when the load ended, of what it wrote");
+            case RESTART ->
+                figure(sample, Metric.OUT_OF_SYNC_SECONDS, "not counted, from the kill until it was out of sync");
             default -> Stream.empty();
         };
+    }
+
+    private static Stream<String> figure(Sample sample, Metric metric, String what) {
+        return Stream.ofNullable(sample.values().get(metric))
+                .map(value ->
+                        "- %s: %s: %s %s.\n".formatted(sample.id().key(), what, metric.format(value), metric.unit()));
     }
 
     private static Stream<String> rate(Sample sample, String load, String verb) {

@@ -102,6 +102,17 @@ final class ProcFs {
         }
     }
 
+    /** Bytes that the kernel has read from disks for a process; reads from the page cache do not count. */
+    long diskReadBytes(long pid) throws IOException {
+        Path file = root.resolve(pid + "/io");
+        for (String line : Files.readAllLines(file)) {
+            if (line.startsWith("read_bytes:")) {
+                return Long.parseLong(line.replaceAll("\\D", ""));
+            }
+        }
+        throw new IOException("no read_bytes in " + file);
+    }
+
     /** The words with which a process was started; empty if it is gone. */
     String commandLine(long pid) {
         try {

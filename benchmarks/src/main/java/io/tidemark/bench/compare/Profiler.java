@@ -20,11 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 record Profiler(@Nullable Path library, Path directory, boolean cpu, boolean locks) {
     /** Without these the JVM attributes samples in inlined code to the wrong methods. */
-    static final String JVM_FLAGS = "-XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints";
+    static final List<String> JVM_FLAGS = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints");
+
+    private static final String START = "start,event=cpu,interval=2ms,threads";
+
+    /** JVM flags that take the place of {@link #start}, for a process whose startup is profiled. */
+    List<String> startFlags() {
+        return cpu ? List.of("-agentpath:" + library + "=" + START) : List.of();
+    }
 
     void start(long pid) throws IOException {
         if (cpu) {
-            send(pid, "start,event=cpu,interval=2ms,threads");
+            send(pid, START);
         }
     }
 

@@ -4,6 +4,7 @@ import static io.tidemark.bench.compare.Metric.BROKER_CPU_MS_PER_SECOND;
 import static io.tidemark.bench.compare.Metric.BROKER_CPU_SECONDS_PER_GB;
 import static io.tidemark.bench.compare.Metric.BROKER_RSS_MIB;
 import static io.tidemark.bench.compare.Metric.BUSIEST_THREAD_PERCENT;
+import static io.tidemark.bench.compare.Metric.IN_SYNC_SECONDS;
 import static io.tidemark.bench.compare.Metric.MEASURED_MS;
 import static io.tidemark.bench.compare.Metric.MEBIBYTES_PER_SECOND;
 import static io.tidemark.bench.compare.Metric.P50_MS;
@@ -27,14 +28,18 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
     record Series(String system, Job job) {}
 
     private static final List<Row> MAIN = List.of(
-            of("produce-100b-16k", "produce 100 B, 16 KiB batches", Job.PRODUCE_100B_16K, RECORDS_PER_SECOND),
-            of("produce-1k-16k", "produce 1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K, MEBIBYTES_PER_SECOND),
-            of("produce-100b-256k", "produce 100 B, 256 KiB batches", Job.PRODUCE_100B_256K, RECORDS_PER_SECOND),
+            of("produce-100b-16k", "produce 100 B, 16 KiB batches", Job.PRODUCE_100B_16K, RECORDS_PER_SECOND)
+                    .toReach(2.5),
+            of("produce-1k-16k", "produce 1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K, MEBIBYTES_PER_SECOND)
+                    .toReach(2.5),
+            of("produce-100b-256k", "produce 100 B, 256 KiB batches", Job.PRODUCE_100B_256K, RECORDS_PER_SECOND)
+                    .toReach(1.25),
             of("produce-1k-256k", "produce 1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, MEBIBYTES_PER_SECOND)
                     .toReach(1.25),
             cpu("cpu-100b-16k", "100 B, 16 KiB batches", Job.PRODUCE_100B_16K).toReach(0.35),
             cpu("cpu-1k-16k", "1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K).toReach(0.35),
-            cpu("cpu-100b-256k", "100 B, 256 KiB batches", Job.PRODUCE_100B_256K),
+            cpu("cpu-100b-256k", "100 B, 256 KiB batches", Job.PRODUCE_100B_256K)
+                    .toReach(0.7),
             cpu("cpu-1k-256k", "1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K).toReach(0.7),
             of("consume-hot", "consume, active segment", Job.CONSUME_HOT, MEBIBYTES_PER_SECOND)
                     .toReach(1),
@@ -45,7 +50,6 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
 
     private static final List<Row> STEADY_ONLY = List.of(
             cpu("floor", "1 KiB, 256 KiB batches, against the floor", Job.PRODUCE_1K_256K)
-                    .toReach(2.5)
                     .against(Floor.NAME, Job.FLOOR),
             of("consume-sealed", "consume, sealed segments", Job.CONSUME_SEALED, MEBIBYTES_PER_SECOND)
                     .toReach(1),
@@ -58,13 +62,11 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
             cpu("partitions-scaling", "1,000 partitions, against our 6", Job.PARTITIONS)
                     .against(TIDEMARK, Job.PRODUCE_1K_16K),
             of(
-                            "sparse-cpu",
-                            "broker CPU, consumer of 5,000 partitions, 10 written",
-                            Job.SPARSE,
-                            BROKER_CPU_MS_PER_SECOND)
-                    .toReach(1),
-            of("fan-out-p99", "64 producers, 8 groups: end-to-end p99 at half load", Job.FAN_OUT, P99_MS)
-                    .toReach(0.5),
+                    "sparse-cpu",
+                    "broker CPU, consumer of 5,000 partitions, 10 written",
+                    Job.SPARSE,
+                    BROKER_CPU_MS_PER_SECOND),
+            of("fan-out-p99", "64 producers, 8 groups: end-to-end p99 at half load", Job.FAN_OUT, P99_MS),
             of("grpc-produce-100b", "our client: produce 100 B", Job.GRPC_100B_16K, RECORDS_PER_SECOND)
                     .against(KAFKA, Job.PRODUCE_100B_16K),
             of("grpc-produce-1k", "our client: produce 1 KiB", Job.GRPC_1K_16K, MEBIBYTES_PER_SECOND)
@@ -77,9 +79,44 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
             of("grpc-latency-p99", "our client: p99 at half load", Job.GRPC_LATENCY, P99_MS)
                     .against(KAFKA, Job.LATENCY));
 
+    private static final List<Row> COLD_DISK = List.of(
+            of("cold-consume", "consume, alone", Job.CATCH_UP, MEBIBYTES_PER_SECOND)
+                    .toReach(1),
+            cpu("cold-consume-cpu", "consume, alone", Job.CATCH_UP).toReach(0.8),
+            of("cold-beside", "consume, beside producers", Job.CATCH_UP_BESIDE_PRODUCERS, MEBIBYTES_PER_SECOND)
+                    .toReach(1),
+            cpu("cold-beside-cpu", "consumer and producers", Job.CATCH_UP_BESIDE_PRODUCERS)
+                    .toReach(0.8),
+            of("cold-beside-p99", "produce p99 beside the consumer", Job.CATCH_UP_BESIDE_PRODUCERS, P99_MS)
+                    .toReach(0.5));
+
     private static final List<Row> TLS = List.of(
-            of("tls-produce", "produce 1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, MEBIBYTES_PER_SECOND),
-            cpu("tls-produce-cpu", "1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K));
+            of("tls-16k", "produce 1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K, MEBIBYTES_PER_SECOND)
+                    .toReach(2.5),
+            cpu("tls-16k-cpu", "1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K).toReach(0.35),
+            of("tls-produce", "produce 1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, MEBIBYTES_PER_SECOND)
+                    .toReach(1.25),
+            cpu("tls-produce-cpu", "1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K)
+                    .toReach(0.7),
+            of("tls-consume", "consume, active segment", Job.CONSUME_HOT, MEBIBYTES_PER_SECOND)
+                    .toReach(1),
+            cpu("tls-consume-cpu", "consume, active segment", Job.CONSUME_HOT).toReach(0.8));
+
+    private static final List<Row> SYNC = List.of(
+            of("sync-produce", "produce 1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K, MEBIBYTES_PER_SECOND)
+                    .toReach(2),
+            cpu("sync-produce-cpu", "1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K).toReach(1));
+
+    private static final Row TIERING = of(
+                    "tiering", "produce with tiering, against ours without", Job.TIERED, MEBIBYTES_PER_SECOND)
+            .toReach(0.85)
+            .against(TIDEMARK, Job.UNTIERED);
+
+    private static final List<Row> RECOVERY = List.of(
+            of("recovery-restart", "from its start after a kill until it is in sync", Job.RESTART, IN_SYNC_SECONDS)
+                    .toReach(0.5),
+            of("recovery-rebuild", "the same with an empty disk", Job.REBUILD, IN_SYNC_SECONDS)
+                    .toReach(0.8));
 
     private static final List<Row> FAILOVER = List.of(
             failover("leader killed, to the next acknowledgement", Job.FAILOVER_LEADER, 1_000),
@@ -93,10 +130,14 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
             threads("transactions", Job.THREADS_TRANSACTIONS));
 
     static final List<Row> ALL = Stream.of(
-                    MAIN.stream().map(row -> row.notBehindIn(Phase.COLD)),
+                    MAIN.stream().map(row -> row.toReach(1).in(Phase.COLD)),
                     MAIN.stream(),
                     STEADY_ONLY.stream(),
-                    TLS.stream().map(row -> row.notBehindIn(Phase.TLS)),
+                    COLD_DISK.stream().map(row -> row.in(Phase.COLD_DISK)),
+                    TLS.stream().map(row -> row.in(Phase.TLS)),
+                    SYNC.stream().map(row -> row.in(Phase.SYNC)),
+                    Stream.of(TIERING.in(Phase.TIERING)),
+                    RECOVERY.stream().map(row -> row.in(Phase.RECOVERY)),
                     FAILOVER.stream(),
                     THREADS.stream())
             .flatMap(rows -> rows)
@@ -129,8 +170,8 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
         return new Row(phase, key, title, job, metric, target, new Series(system, other));
     }
 
-    private Row notBehindIn(Phase other) {
-        return new Row(other, key, title, job, metric, Target.ratio(metric, 1), reference);
+    private Row in(Phase other) {
+        return new Row(other, key, title, job, metric, target, reference);
     }
 
     static List<String> keys() {

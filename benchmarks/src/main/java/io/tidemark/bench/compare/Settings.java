@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What is compared, and how.
  *
  * @param directory everything is written below it
- * @param baseline of an older Tidemark, which runs in the steady phase too; null for none
+ * @param baseline of an older Tidemark, which runs in the steady and failover phases too; null for none
  * @param clientHeap such as 512m
  * @param keep whether the clusters' data and logs stay
  * @param kills how often a broker is killed for each failover row
@@ -40,9 +40,10 @@ record Settings(
     /** The systems of a phase, in the order of a repetition. */
     List<String> systems(Phase phase, int repetition) {
         List<String> order = new ArrayList<>(systems);
-        if (phase == Phase.STEADY && baseline != null) {
+        if (baseline != null) {
             order.add(BASELINE);
         }
+        order.removeIf(system -> !phase.runsOn(system));
         if (repetition % 2 == 0) {
             Collections.reverse(order);
         }

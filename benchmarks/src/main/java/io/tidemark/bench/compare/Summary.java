@@ -121,6 +121,16 @@ record Summary(
             case BASELINE_AT_LEAST, BASELINE_AT_MOST -> baselineRatio.map(Spread::median);
             case VALUE_AT_MOST -> tidemark.map(Figures::median);
         };
-        return figure.map(row.target()::isMet);
+        boolean isBehindBaseline =
+                isAlsoHeldToBaseline() && baselineRatio.orElseThrow().median() > 1;
+        return figure.map(each -> row.target().isMet(each) && !isBehindBaseline);
+    }
+
+    String target() {
+        return row.target().text(row.metric()) + (isAlsoHeldToBaseline() ? " and baseline" : "");
+    }
+
+    private boolean isAlsoHeldToBaseline() {
+        return row.target().kind() == Target.Kind.VALUE_AT_MOST && baselineRatio.isPresent();
     }
 }

@@ -48,7 +48,7 @@ final class Table {
             cells.addAll(List.of(figures(summary.baseline(), metric), ratio(summary.baselineRatio())));
         }
         cells.addAll(List.of(
-                summary.row().target().text(metric),
+                summary.target(),
                 summary.isMet().map(met -> met ? "yes" : "no").orElse(NOTHING),
                 percents(systems, Figures::maxCompilerPercent),
                 percents(systems, Figures::maxOtherPercent)));

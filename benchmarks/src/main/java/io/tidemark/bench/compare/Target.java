@@ -13,7 +13,7 @@ record Target(Kind kind, double bound) {
         RATIO_AT_LEAST,
         /** The ratio to Kafka's, where less is better. */
         RATIO_AT_MOST,
-        /** Our own figure, where less is better. */
+        /** Our own figure, where less is better. If a baseline ran, it must not exceed the baseline's either. */
         VALUE_AT_MOST,
         /** The ratio to the baseline's, where more is better. */
         BASELINE_AT_LEAST,

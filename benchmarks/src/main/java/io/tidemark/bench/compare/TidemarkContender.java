@@ -3,6 +3,7 @@ package io.tidemark.bench.compare;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.bench.disk.Workspace;
 import io.tidemark.bench.probe.Address;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Tidemark, as {@code tidemark dev} starts it, but with the autopilot in its default mode, which demotes and moves nothing. */
 final class TidemarkContender implements Contender {
@@ -33,6 +36,9 @@ final class TidemarkContender implements Contender {
     private final ProcFs proc;
     private final int zooKeepers;
     private final ZooKeeperEnsemble ensemble;
+    /** Process ids of the brokers that {@code tidemark dev} did not start, and does not know. */
+    private final Map<Integer, Long> launched = new ConcurrentHashMap<>();
+
     private volatile String bootstrap = "";
     private volatile String kafkaBootstrap = "";
     private volatile SortedMap<Integer, Long> brokers = new TreeMap<>();
@@ -75,9 +81,33 @@ final class TidemarkContender implements Contender {
         }
         try {
             tool.run("dev-start", cli(words.toArray(String[]::new)), START_LIMIT);
+        } catch (JobFailure first) {
+            // The command waits only a minute, which is too little on a busy machine. Repeated, it waits for the same
+            // processes.
+            System.err.println("compare: trying again: " + first.getMessage());
+            tool.run("dev-start", cli(words.toArray(String[]::new)), START_LIMIT);
         } finally {
             readCluster();
         }
+        ClusterPlan.Tls tls = plan.tls();
+        if (tls != null && tls.sasl()) {
+            createUser(tls.certificates());
+        }
+    }
+
+    private void createUser(Path certificates) throws IOException, InterruptedException {
+        Path password = Files.writeString(directory.resolve("password"), Address.PASSWORD);
+        tool.run(
+                "user-create",
+                cli(
+                        "user",
+                        "create",
+                        Address.USER,
+                        "--password-file=" + password,
+                        "--bootstrap=" + bootstrap,
+                        "--tls-ca=" + certificates.resolve("ca.crt"),
+                        "--tls-cert=" + certificates.resolve("client.pem")),
+                START_LIMIT);
     }
 
     /** An older distribution would refuse the option. */
@@ -90,8 +120,12 @@ final class TidemarkContender implements Contender {
         List<String> settings = new ArrayList<>(List.of("min.insync.replicas=2"));
         settings.addAll(plan.settings());
         settings.addAll(plan.tuning().settings());
-        Path certificates = plan.certificates();
-        if (certificates != null) {
+        if (plan.usesSasl()) {
+            settings.add("kafka.security.protocol=SASL_SSL");
+        }
+        ClusterPlan.Tls tls = plan.tls();
+        if (tls != null) {
+            Path certificates = tls.certificates();
             settings.add("tls.cert.file=" + certificates.resolve("broker-{id}.pem"));
             settings.add("tls.ca.file=" + certificates.resolve("ca.crt"));
         }
@@ -108,6 +142,38 @@ final class TidemarkContender implements Contender {
         } finally {
             readCluster();
         }
+    }
+
+    /** As {@code tidemark dev} would, whose own startup must not be part of a measured time. */
+    @Override
+    public void launch(int broker, List<String> jvmFlags) throws IOException {
+        List<String> command = environment(jvmFlags);
+        command.addAll(List.of(
+                "TIDEMARK_HEAP_OPTS=-Xms" + plan.heap() + " -Xmx" + plan.heap(),
+                "TIDEMARK_LOG_DIR=" + home(broker).resolve("logs"),
+                plan.distribution().resolve("bin/tidemark-server").toString(),
+                "--config",
+                home(broker).resolve("server.properties").toString()));
+        launched.put(
+                broker,
+                Detached.start(command, home(broker), directory.toString()).pid());
+        readCluster();
+    }
+
+    @Override
+    public void killBroker(int broker) {
+        new Detached(Objects.requireNonNull(brokers.get(broker)), directory.toString()).kill(proc);
+    }
+
+    @Override
+    public void wipe(int broker) throws IOException {
+        Path data = home(broker).resolve("data");
+        Workspace.remove(data);
+        Files.createFile(Files.createDirectory(data).resolve("new-log-directory"));
+    }
+
+    private Path home(int broker) {
+        return directory.resolve("broker-" + broker);
     }
 
     @Override
@@ -140,19 +206,18 @@ final class TidemarkContender implements Contender {
             JsonObject broker = element.getAsJsonObject();
             found.put(broker.get("id").getAsInt(), broker.get("pid").getAsLong());
         }
+        found.putAll(launched);
         brokers = found;
     }
 
     @Override
     public Address address(boolean grpc) {
-        return new Address(grpc, grpc ? bootstrap : kafkaBootstrap, Objects.toString(plan.certificates(), null));
+        return plan.address(grpc, grpc ? bootstrap : kafkaBootstrap);
     }
 
     @Override
     public List<Path> logDirectories() {
-        return brokers.keySet().stream()
-                .map(id -> directory.resolve("broker-" + id + "/data"))
-                .toList();
+        return brokers.keySet().stream().map(id -> home(id).resolve("data")).toList();
     }
 
     @Override
@@ -171,12 +236,18 @@ final class TidemarkContender implements Contender {
         return coordination;
     }
 
-    private List<String> cli(String... words) {
-        List<String> command = new ArrayList<>();
-        command.add("env");
+    /** The beginning of a command. */
+    private List<String> environment(List<String> moreFlags) {
+        List<String> command = new ArrayList<>(List.of("env", "TIDEMARK_PROFILE=none"));
         Map<String, String> environment = new TreeMap<>(plan.tuning().environment());
-        plan.jvmFlags().forEach(flag -> environment.merge(FLAGS_VARIABLE, flag, (some, more) -> some + " " + more));
+        Stream.concat(plan.jvmFlags().stream(), moreFlags.stream())
+                .forEach(flag -> environment.merge(FLAGS_VARIABLE, flag, (some, more) -> some + " " + more));
         environment.forEach((variable, value) -> command.add(variable + "=" + value));
+        return command;
+    }
+
+    private List<String> cli(String... words) {
+        List<String> command = environment(List.of());
         command.add(plan.distribution().resolve("bin/tidemark").toString());
         command.addAll(List.of(words));
         return command;

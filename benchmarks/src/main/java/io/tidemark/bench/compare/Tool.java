@@ -54,6 +54,11 @@ final class Tool {
         }
     }
 
+    /** Writes back the directory's file system. Else the kernel would write an earlier job's data during a measurement. */
+    void sync(Path directory) throws IOException, InterruptedException {
+        run("sync", List.of("sync", "--file-system", directory.toString()), Duration.ofMinutes(2));
+    }
+
     /** Holds the standard output of the latest command of that name. */
     Path output(String name) {
         return logs.resolve(name + ".out");

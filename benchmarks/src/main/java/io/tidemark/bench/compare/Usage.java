@@ -36,6 +36,12 @@ record Usage(double wallSeconds, Cpu cluster, Map<String, Cpu> threads, double c
         return compilers == 0 ? 0 : 100 * compilers / cluster.total();
     }
 
+    /** With the processor time of a second client, which was counted as other load. */
+    Usage withClient(double seconds, int cores) {
+        double percent = 100 * seconds / (wallSeconds * cores);
+        return new Usage(wallSeconds, cluster, threads, clientSeconds + seconds, Math.max(0, otherPercent - percent));
+    }
+
     boolean isSteady() {
         return cluster.total() > 0 && compilerPercent() < STEADY_COMPILER_PERCENT;
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param settle how long a load runs before its window
  * @param warmUpLimit of each system in the steady phase
- * @param briefWarmUp of the client before the cold phase, and the limit of each system with TLS
+ * @param briefWarmUp of the client before the cold phase, and the limit of each system in the phases after the steady one
  * @param threadsWarmUp how long a load of {@link Phase#THREADS} runs before its window
  * @param storedRecords of 1 KiB in each partition that is consumed
  * @param manyPartitions of {@link Job#PARTITIONS}; {@link Job#SPARSE} has five times as many
@@ -40,6 +40,15 @@ record Workload(
                 settle, otherWindow, otherLimit, briefWarmUp, otherThreadsWarmUp, storedRecords, manyPartitions);
     }
 
+    Workload withBriefWarmUp(Duration limit) {
+        return new Workload(settle, window, warmUpLimit, limit, threadsWarmUp, storedRecords, manyPartitions);
+    }
+
+    /** For a load that runs once, and that the warm-up did not have. */
+    Workload forOnlyRun() {
+        return new Workload(window, window, warmUpLimit, briefWarmUp, threadsWarmUp, storedRecords, manyPartitions);
+    }
+
     /** For warming up: short windows, so that the loads alternate often. */
     Workload forWarmUp() {
         return with(window.dividedBy(3), warmUpLimit, threadsWarmUp);
@@ -52,6 +61,15 @@ record Workload(
 
     int sparsePartitions() {
         return 5 * manyPartitions;
+    }
+
+    int recoveryPartitions() {
+        return 4 * manyPartitions;
+    }
+
+    /** Of 1 KiB, in each partition that is read from the disk. */
+    long backlogRecords() {
+        return 10L * storedRecords;
     }
 
     /** A tenth of a partition that is consumed; Kafka accepts no less than 1 MiB. */

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -22,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
  *   end-to-end  Address EndToEnd.Load
  *   many        Address ManyClients
  *   begin, end                          of the load's window; the load stops after the end
+ *   await       records milliseconds    responds when the load has completed so many records, or after that time
  *   pause                               ends the window early; a load at full speed goes on until the end
  *   result                              waits until the load has stopped; Window.Result
  *   kill        Address Kill            Kill.Result
@@ -71,6 +73,7 @@ public final class Probe {
                 start(() -> endToEnd(address(request), gson.fromJson(request[2], EndToEnd.Load.class)));
             case "many" -> start(() -> many(address(request), gson.fromJson(request[2], ManyClients.class)));
             case "begin" -> window.begin();
+            case "await" -> await(Long.parseLong(request[1]), Duration.ofMillis(Long.parseLong(request[2])));
             case "pause" -> window.pause();
             case "end" -> window.end();
             case "result" -> {
@@ -141,6 +144,13 @@ public final class Probe {
             if (waitedMs == START_LIMIT_MS) {
                 window.fail(new TimeoutException("no record within " + START_LIMIT_MS + " ms"));
             }
+            load.join(LOOK_AGAIN_MS);
+        }
+    }
+
+    private void await(long records, Duration limit) throws InterruptedException {
+        long deadlineNs = clock.monotonicNs() + limit.toNanos();
+        while (window.completed() < records && load.isAlive() && clock.monotonicNs() < deadlineNs) {
             load.join(LOOK_AGAIN_MS);
         }
     }

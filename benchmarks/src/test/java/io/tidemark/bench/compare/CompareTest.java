@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -33,6 +34,8 @@ final class CompareTest {
         "--quiet-percent=-1, must not be negative",
         "--quiet-wait=-1, must not be negative",
         "--threads-warm-up=-1, must not be negative",
+        "--brief-warm-up=-1, must not be negative",
+        "--phases=warm, there is no phase warm",
         "--kills=0, must be at least 1",
         "--profile-locks, needs a row of the threads phase",
         "--broker-heap=1GB, take a size",
@@ -56,6 +59,21 @@ final class CompareTest {
     }
 
     @Test
+    void shouldGoOnWithTheNextPhaseIfAClusterDoesNotStart() throws IOException {
+        // The directory holds no distribution.
+        assertThat(run(directory, "--systems=tidemark", "--phases=cold-disk,sync,recovery"))
+                .isEqualTo(1);
+
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(directory.resolve("results"), "*.md")) {
+            assertThat(Files.readString(tables.iterator().next()))
+                    .containsSubsequence(
+                            "cold-disk-all-rest-of-phase-0 failed",
+                            "sync-all-rest-of-phase-0 failed",
+                            "recovery-tidemark-rest-of-phase-0 failed");
+        }
+    }
+
+    @Test
     void shouldRefuseAFileAsItsDirectory() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
@@ -64,7 +82,11 @@ final class CompareTest {
     }
 
     private int check(Path dir, String... options) {
-        Stream<String> fixed = Stream.of("--check", "--dir=" + dir, "--copy=" + directory, "--kafka-jars=" + directory);
+        return run(dir, Stream.concat(Stream.of("--check"), Stream.of(options)).toArray(String[]::new));
+    }
+
+    private int run(Path dir, String... options) {
+        Stream<String> fixed = Stream.of("--dir=" + dir, "--copy=" + directory, "--kafka-jars=" + directory);
         return new CommandLine(new Compare())
                 .setErr(new PrintWriter(errors))
                 .execute(Stream.concat(fixed, Stream.of(options)).toArray(String[]::new));

@@ -1,6 +1,7 @@
 package io.tidemark.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.bench.compare.Usage.Cpu;
 import io.tidemark.core.testkit.ManualClock;
@@ -33,6 +34,16 @@ final class ProcFsTest {
     private void task(String path, String name, long userTicks, long systemTicks) throws IOException {
         String stat = "1 (" + name + ") S 1 1 1 0 -1 0 0 0 0 0 " + userTicks + " " + systemTicks + " 5 6 20 0 9\n";
         Files.writeString(Files.createDirectories(root.resolve(path)).resolve("stat"), stat);
+    }
+
+    @Test
+    void shouldTakeABacklogForColdOnlyIfItsBytesCameFromTheDisk() throws IOException {
+        Files.writeString(Files.createDirectory(root.resolve("7")).resolve("io"), "rchar: 9000\nread_bytes: 1100\n");
+        long readBytes = proc.diskReadBytes(7);
+
+        assertThat(CatchUpRunner.diskReadPercent(readBytes, 1000)).isEqualTo(110);
+        assertThatThrownBy(() -> CatchUpRunner.diskReadPercent(readBytes, 1200)).hasMessageContaining("not cold");
+        assertThatThrownBy(() -> CatchUpRunner.diskReadPercent(readBytes, 0)).hasMessageContaining("no record");
     }
 
     @Test

@@ -10,6 +10,15 @@ final class RowTest {
     private static final List<Phase> PHASES = List.of(Phase.values());
 
     @Test
+    void shouldRunTheBaselineForEveryRowThatIsHeldToIt() {
+        assertThat(Row.ALL)
+                .filteredOn(row -> row.target().equals(Target.baseline(row.metric())))
+                .isNotEmpty()
+                .allMatch(row -> row.phase().runsOn("baseline") && row.job().runsOn("baseline"));
+        assertThat(Row.ALL).allMatch(row -> row.phase().runsOn(row.reference().system()));
+    }
+
+    @Test
     void shouldSelectByNameOrBeginningWithinThePhases() {
         assertThat(Row.select(List.of("failover-leader", "latency"), List.of(Phase.COLD, Phase.FAILOVER)))
                 .extracting(row -> row.phase() + " " + row.key())
@@ -27,16 +36,16 @@ final class RowTest {
     void shouldAskOfColdBrokersOnlyThatTheyAreNotBehind() {
         assertThat(Row.select(List.of("produce-1k-16k", "cpu-1k-16k"), PHASES))
                 .extracting(row -> row.phase() + " " + row.target().text(row.metric()))
-                .containsExactly("COLD >= 1.0x", "COLD <= 1.0x", "STEADY >= baseline", "STEADY <= 0.35x");
+                .containsExactly("COLD >= 1.0x", "COLD <= 1.0x", "STEADY >= 2.5x", "STEADY <= 0.35x");
     }
 
     @Test
-    void shouldRunTheJobsOfManyPartitionsLastAndTheNewerOnesWithoutTheBaseline() {
+    void shouldRunTheJobsOfManyPartitionsLast() {
         List<Job> jobs = Row.jobs(Row.select(List.of("sparse", "fan-out", "partitions-cpu"), PHASES), Phase.STEADY);
 
         assertThat(jobs).containsExactly(Job.PRODUCE_1K_16K, Job.FAN_OUT_FULL, Job.FAN_OUT, Job.PARTITIONS, Job.SPARSE);
         assertThat(jobs).filteredOn(job -> !job.changesCluster()).containsExactly(Job.PRODUCE_1K_16K);
-        assertThat(jobs).filteredOn(job -> job.runsOn("baseline")).containsExactly(Job.PRODUCE_1K_16K, Job.PARTITIONS);
+        assertThat(jobs).allMatch(job -> job.runsOn("baseline"));
         assertThat(List.of("kafka", "tidemark", "baseline"))
                 .filteredOn(Job.GRPC_CONSUME::runsOn)
                 .containsExactly("tidemark", "baseline");

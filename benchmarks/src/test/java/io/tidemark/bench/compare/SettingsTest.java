@@ -25,10 +25,12 @@ final class SettingsTest {
     }
 
     @Test
-    void shouldRunTheBaselineInTheSteadyPhaseOnly() {
+    void shouldRunTheBaselineInTheSteadyAndFailoverPhasesOnly() {
         assertThat(settings.systems(Phase.STEADY, 1)).containsExactly("kafka", "tidemark", "baseline");
         assertThat(settings.systems(Phase.STEADY, 2)).containsExactly("baseline", "tidemark", "kafka");
-        assertThat(settings.systems(Phase.FAILOVER, 2)).containsExactly("tidemark", "kafka");
+        assertThat(settings.systems(Phase.FAILOVER, 2)).containsExactly("baseline", "tidemark", "kafka");
+        assertThat(settings.systems(Phase.TIERING, 1)).containsExactly("tidemark");
+        assertThat(settings.systems(Phase.SYNC, 2)).containsExactly("tidemark", "kafka");
     }
 
     @Test

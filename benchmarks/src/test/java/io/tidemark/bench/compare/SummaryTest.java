@@ -128,7 +128,7 @@ final class SummaryTest {
 
         assertThat(summary("cpu-1k-256k", samples).ratio()).contains(Spread.of(0.5));
         assertThat(summary("floor", samples).ratio()).contains(Spread.of(3));
-        assertThat(summary("floor", samples).isMet()).contains(false);
+        assertThat(summary("floor", samples).isMet()).isEmpty();
         assertThat(summary("partitions-scaling", samples).ratio()).contains(Spread.of(1.5));
     }
 
@@ -136,6 +136,16 @@ final class SummaryTest {
     void shouldHoldAFigureOfOurOwnToItsBoundWithoutAPartner() {
         assertThat(summary("failover-leader", failover(1_000)).isMet()).contains(true);
         assertThat(summary("failover-leader", failover(1_001)).isMet()).contains(false);
+    }
+
+    @Test
+    void shouldHoldAFigureOfOurOwnToTheBaselineTooIfThatRan() {
+        Sample.Id id = new Sample.Id(Phase.FAILOVER, "baseline", Job.FAILOVER_LEADER, 1);
+        Sample baseline = new Sample(id, Map.of(Metric.MEASURED_MS, 300.0), Usage.NONE);
+
+        assertThat(summary("failover-leader", failover(300), baseline).isMet()).contains(true);
+        assertThat(summary("failover-leader", failover(301), baseline).isMet()).contains(false);
+        assertThat(summary("failover-leader", failover(301), baseline).target()).isEqualTo("<= 1,000 ms and baseline");
     }
 
     @Test
