@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Flushes a log without holding its lock during the fsync. Appends continue meanwhile, and the next flush covers them.
  * A flush covers the batches, the directory entries, the indexes of sealed segments, the producer snapshots at segment
- * starts, and the leader epochs.
+ * starts, and the leader epochs. It leaves the active segment's indexes alone: a start after a crash rebuilds them.
  *
  * <p>One flush runs at a time. A second caller waits, and then flushes only what is left.
  */
@@ -193,7 +193,6 @@ final class LogForcer {
                     .toList();
             LogEnd target = scope == Scope.EVERYTHING ? view.end() : startOf(active, view);
             boolean cut = cutUnforced && scope == Scope.EVERYTHING;
-            active.writePendingIndex();
             return new Plan(
                     sealed,
                     active,

@@ -106,6 +106,24 @@ final class OpeningCostTest {
         assertThat(callsIn("mapReadOnly", directory)).hasSizeLessThanOrEqualTo(2);
     }
 
+    // Fails if: LogForcer.plan writes the pending entries of the indexes
+    @Test
+    void shouldOpenNoFileToFlushAnAppend() {
+        // given: in sync mode each append is flushed
+        SegmentedLog log = rig.leader();
+        append(log, 0, Batches.ofSize(100));
+        log.force();
+        calls.clear();
+
+        // when
+        append(log, 0, Batches.ofSize(100));
+        log.force();
+
+        // then
+        assertThat(calls).isEmpty();
+        assertThat(log.forcedEnd()).isEqualTo(log.end());
+    }
+
     @Test
     void shouldPruneSnapshotsWithoutListingTheDirectoryAgain() throws Exception {
         // given: the record of recovery points, once a minute, comes to every log
