@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 
 /** Counts what the brokers of one cluster do during a load. */
 final class CostMeter {
+    private static final int PERF_ATTEMPTS = 5;
+
     private final List<String> perfOptions;
     private final List<Long> pids;
     private final Path directory;
@@ -40,7 +42,7 @@ final class CostMeter {
 
     /** @param load returns the number of its requests */
     Window count(String name, Callable<Long> load) throws Exception {
-        Perf perf = new Perf(perfOptions, countedThreads(), directory.resolve(name + ".csv"));
+        Perf perf = startPerf(directory.resolve(name + ".csv"));
         long startNs = clock.monotonicNs();
         Map<String, Long> before = allocations.read(pids);
         long requests = load.call();
@@ -48,6 +50,19 @@ final class CostMeter {
         perf.stop();
         double seconds = (clock.monotonicNs() - startNs) / 1e9;
         return new Window(PerfEvents.parse(perf.awaitOutput(), bytes), seconds, requests);
+    }
+
+    /** It fails if one of the threads ends before its counters are open. */
+    private Perf startPerf(Path output) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return new Perf(perfOptions, countedThreads(), output);
+            } catch (IOException e) {
+                if (attempt == PERF_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private List<String> countedThreads() throws IOException {
