@@ -29,6 +29,7 @@ import io.tidemark.cli.zk.ZkCommand;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -46,6 +47,11 @@ final class Commands {
         /** The command with its options and its own commands. */
         CommandLine whole() {
             return new CommandLine(type.get());
+        }
+
+        /** The command as far as the words after its name need it. */
+        CommandLine along(List<String> words) {
+            return Commands.along(type.get(), words);
         }
 
         /** Enough for a list of commands. */
@@ -91,4 +97,17 @@ final class Commands {
             new Entry("completion", "Print a shell completion script.", () -> CompletionCommand.class));
 
     private Commands() {}
+
+    /** A group that is followed by one of its commands gets no options and prints no help, so it needs only that command. */
+    private static CommandLine along(Class<?> type, List<String> words) {
+        if (!words.isEmpty()) {
+            for (Class<?> child : type.getAnnotation(Command.class).subcommands()) {
+                if (child.getAnnotation(Command.class).name().equals(words.get(0))) {
+                    return new CommandLine(CommandSpec.create())
+                            .addSubcommand(words.get(0), along(child, words.subList(1, words.size())));
+                }
+            }
+        }
+        return new CommandLine(type);
+    }
 }

@@ -3,18 +3,14 @@ package io.tidemark.cli;
 import io.tidemark.cli.profile.ProfileOptions;
 import io.tidemark.cli.support.CommandLines;
 import io.tidemark.cli.support.ExitCode;
-import io.tidemark.cli.support.Failures;
-import io.tidemark.cli.support.Printable;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The {@code tidemark} command line. */
@@ -53,7 +49,7 @@ public final class Tidemark implements Runnable, CommandLines {
     /** Runs a command in this process, and answers its exit code. */
     public static int execute(String... arguments) {
         String[] words = arguments.length > 0 && arguments[0].equals(HELP) ? helpOf(arguments) : arguments;
-        CommandLine line = commandLine(commandName(words));
+        CommandLine line = commandLineFor(List.of(words), System.getenv(), SYSTEM_PROFILES);
         int code;
         try {
             code = line.execute(words);
@@ -96,6 +92,26 @@ public final class Tidemark implements Runnable, CommandLines {
         return configured(line, profile);
     }
 
+    /** A command line for exactly these words. It has no other command, unless help or an error may have to list them. */
+    public static CommandLine commandLineFor(List<String> words, Map<String, String> environment, Path systemProfiles) {
+        int index = 0;
+        boolean needsList = false;
+        while (index < words.size() && words.get(index).startsWith("-")) {
+            String option = words.get(index);
+            needsList |= !option.matches("--profile(=.*)?|--read-only");
+            index += option.equals("--profile") ? 2 : 1;
+        }
+        String name = index < words.size() ? words.get(index) : "";
+        for (Commands.Entry entry : Commands.ALL) {
+            if (!needsList && entry.name().equals(name)) {
+                ProfileOptions profile = new ProfileOptions(environment, systemProfiles);
+                CommandLine called = entry.along(words.subList(index + 1, words.size()));
+                return configured(empty(profile).addSubcommand(name, called), profile);
+            }
+        }
+        return commandLine(name, environment, systemProfiles);
+    }
+
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "missing command");
@@ -111,38 +127,11 @@ public final class Tidemark implements Runnable, CommandLines {
     }
 
     private static CommandLine configured(CommandLine line, ProfileOptions profile) {
-        line.setExecutionStrategy(parsed -> runCommand(parsed, profile));
-        line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setParameterExceptionHandler(Tidemark::onBadUsage);
-        line.setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command));
-        return line;
-    }
-
-    /** Every command starts here, so that none can miss the profile's checks. */
-    private static int runCommand(ParseResult parsed, ProfileOptions profile) {
-        Integer help = CommandLine.executeHelpRequest(parsed);
-        if (help != null) {
-            return help;
-        }
-        ParseResult last = parsed;
-        while (last.hasSubcommand()) {
-            last = last.subcommand();
-        }
-        try {
-            profile.prepare(last);
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            return Failures.report(e, last.commandSpec().commandLine());
-        }
-        return new CommandLine.RunLast().execute(parsed);
-    }
-
-    /** The first word after the options of the root command. */
-    private static String commandName(String[] words) {
-        int index = 0;
-        while (index < words.length && words[index].startsWith("-")) {
-            index += words[index].equals("--profile") ? 2 : 1;
-        }
-        return index < words.length ? words[index] : "";
+        Execution execution = new Execution(profile);
+        return line.setExecutionStrategy(execution)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setParameterExceptionHandler(execution)
+                .setExecutionExceptionHandler(execution);
     }
 
     /** {@code help topic create} is {@code topic create --help}. */
@@ -150,17 +139,5 @@ public final class Tidemark implements Runnable, CommandLines {
         String[] words = Arrays.copyOfRange(arguments, 1, arguments.length + 1);
         words[words.length - 1] = "--help";
         return words;
-    }
-
-    private static int onBadUsage(ParameterException failure, String... arguments) {
-        CommandLine command = failure.getCommandLine();
-        PrintWriter err = command.getErr();
-        String name = command.getCommandSpec().qualifiedName();
-        err.println(Printable.of(name + ": " + failure.getMessage()));
-        if (!CommandLine.UnmatchedArgumentException.printSuggestions(failure, err)) {
-            err.println("  next: " + name + " --help");
-        }
-        err.flush();
-        return ExitCode.USAGE;
     }
 }

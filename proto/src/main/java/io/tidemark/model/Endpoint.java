@@ -1,5 +1,7 @@
 package io.tidemark.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** A host name or address and a port in [0, 65535]. */
 public record Endpoint(String host, int port) {
     public Endpoint {
@@ -22,6 +24,17 @@ public record Endpoint(String host, int port) {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("expected host:port, not \"" + text + "\"", e);
         }
+    }
+
+    /** Written out, as is the hash: a record's own methods generate classes at their first call, which every short command would pay for. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint that && port == that.port && host.equals(that.host);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
     }
 
     @Override

@@ -38,4 +38,13 @@ final class EndpointTest {
                 .isThrownBy(() -> Endpoint.parse("my host 9092"))
                 .withMessageContaining("\"my host 9092\"");
     }
+
+    @Test
+    void shouldBeEqualByHostAndPort() {
+        assertThat(new Endpoint("a", 1))
+                .isEqualTo(Endpoint.parse("a:1"))
+                .hasSameHashCodeAs(Endpoint.parse("a:1"))
+                .isNotEqualTo(new Endpoint("a", 2))
+                .isNotEqualTo(new Endpoint("b", 1));
+    }
 }

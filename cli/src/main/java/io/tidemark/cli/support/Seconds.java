@@ -9,10 +9,12 @@ import picocli.CommandLine.TypeConversionException;
 public final class Seconds implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-        Duration time = Quantities.time(text.matches("\\d+") ? text + "s" : text)
-                .filter(whole -> whole.toMillisPart() == 0)
-                .orElseThrow(() ->
-                        new TypeConversionException("expected a time such as 10s, 5m or 2h, not \"" + text + "\""));
+        // No lambdas: Java 17 archives none of a class that implements an interface of picocli.
+        Duration time =
+                Quantities.time(text.matches("\\d+") ? text + "s" : text).orElse(null);
+        if (time == null || time.toMillisPart() != 0) {
+            throw new TypeConversionException("expected a time such as 10s, 5m or 2h, not \"" + text + "\"");
+        }
         if (time.toSeconds() > Integer.MAX_VALUE) {
             throw new TypeConversionException(text + " is too long");
         }
