@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Runs the commands that people wait for, against a {@link StubBroker} in this process, so that a JVM started with {@code
@@ -14,7 +17,7 @@ import java.util.List;
 public final class ArchiveTraining {
     private static final List<String> COMMANDS = List.of(
             "--help",
-            "help topic create",
+            "topic create --help",
             "topic list",
             "topic list -o json",
             "topic list -o name",
@@ -24,6 +27,11 @@ public final class ArchiveTraining {
             "cluster info",
             "group list",
             "group lag",
+            "partition list",
+            // The stub refuses these, by when most of their classes are loaded.
+            "topic create new --dry-run",
+            "cluster health",
+            "acl list",
             "error NOT_CONTROLLER",
             "completion bash",
             "dev status --dir /nonexistent",
@@ -37,16 +45,22 @@ public final class ArchiveTraining {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         System.setOut(nowhere);
         System.setErr(nowhere);
+        Path profiles = Files.createTempFile("tidemark-training", ".yaml");
         try (StubBroker broker = new StubBroker()) {
             for (String command : COMMANDS) {
-                Tidemark.execute((command + bootstrap(command, broker)).split(" ", -1));
+                run(command, broker, profiles);
             }
+        } finally {
+            Files.delete(profiles);
         }
     }
 
-    private static String bootstrap(String command, StubBroker broker) {
-        boolean asks = command.matches("(topic|broker|cluster|group) .*");
-        // The archive must not depend on the profile of whoever builds it.
-        return asks ? " --profile none -b " + broker.address() : "";
+    /** With a profile of its own: users' commands read one too, and the archive must not depend on that of whoever builds it. */
+    static int run(String command, StubBroker broker, Path profiles) throws IOException {
+        Files.writeString(
+                profiles, "profiles:\n  stub:\n    bootstrap: '" + broker.address() + "'\n    clusterId: training\n");
+        String[] words = ("--profile stub " + command).split(" ", -1);
+        return Tidemark.commandLineFor(List.of(words), Map.of("TIDEMARK_CONFIG", profiles.toString()), profiles)
+                .execute(words);
     }
 }
