@@ -39,6 +39,18 @@ final class Comparison {
                 .orElse(Quantity.NUMBER);
         // A time that was copied from JSON has its quotes.
         this.amount = isQuoted && kind == Quantity.NUMBER ? null : kind.measure(text);
+        refuseImpossibleTime();
+    }
+
+    /** Records can hold an impossible date, and a MAC address has the form of a time of day: both can still be looked for. */
+    private void refuseImpossibleTime() {
+        boolean orders = operator.startsWith("<") || operator.startsWith(">");
+        boolean isText = !orders && (isQuoted || operator.equals("~"));
+        if ((!isText && Quantity.TIMESTAMP.isImpossible(operand))
+                || (orders && !isQuoted && Quantity.TIME_OF_DAY.isImpossible(operand))) {
+            throw new IllegalArgumentException(operand + " is not a valid date or time"
+                    + (orders ? "" : "; to compare it as text, put it in quotes"));
+        }
     }
 
     /** A string that holds a number counts as one, because 64-bit integers and decimals can be strings in JSON. */

@@ -28,6 +28,11 @@ enum Quantity {
         this.form = Pattern.compile(form);
     }
 
+    /** Whether the text has this kind's form but no value, as February 30 has. */
+    boolean isImpossible(String text) {
+        return form.matcher(text).matches() && measure(text) == null;
+    }
+
     /** Times are in seconds. Null if the text is not of this kind. */
     @Nullable
     BigDecimal measure(String text) {

@@ -102,4 +102,26 @@ final class FieldFilterTest {
         assertThat(RECORD.json(Part.KEY)).isNull();
         assertThat(RECORD.json(Part.VALUE)).isNotNull().isSameAs(first);
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "at>2026-02-30",
+                "at=2026-13-01",
+                "at!=2026-03-01T25:00",
+                "at<='2026-02-29T10:00:00Z'",
+                "at>=2026-03-01T10:00+19:00",
+                "clock<10:61"
+            })
+    void shouldRefuseAnImpossibleTime(String filter) {
+        assertThatThrownBy(() -> FieldFilter.parse(filter))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("not a valid date or time");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"day='0000-00-00'", "day~2026-02-30", "clock=00:11:22:33:44:55", "clock>'45:10'"})
+    void shouldCompareAnImpossibleTimeThatIsMeantAsText(String filter) {
+        assertThat(FieldFilter.parse(filter).matches(RECORD)).isFalse();
+    }
 }
