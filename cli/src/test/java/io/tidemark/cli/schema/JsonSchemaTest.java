@@ -7,6 +7,7 @@ import static io.tidemark.cli.schema.Samples.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.schema.json.JsonSchema;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -111,5 +113,23 @@ final class JsonSchemaTest {
             }
             assertThat(server.accept()).isNull();
         }
+    }
+
+    @Test
+    void shouldNotBlameTheInputForAnExceptionOfOurOwn() throws SchemaException {
+        Schema schema = jsonSchema("{'type':'integer'}");
+        RuntimeException bug = new IllegalArgumentException("a bug");
+        Number failing = new AtomicLong() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public String toString() {
+                throw bug;
+            }
+        };
+
+        assertThatThrownBy(() -> schema.encode(new JsonPrimitive(failing)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasCause(bug);
     }
 }

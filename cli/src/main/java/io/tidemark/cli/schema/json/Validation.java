@@ -158,11 +158,26 @@ final class Validation {
         return document.attribute("$schema").isEmpty() ? otherwise : document.attribute("$schema");
     }
 
-    /** The library wraps what our hooks throw. */
+    /**
+     * The library wraps what our hooks throw.
+     *
+     * @throws IllegalStateException if the failure is a bug of ours, which must not be blamed on the schema or the value
+     */
     private static String reason(Throwable failure) {
         if (failure instanceof com.networknt.schema.SchemaException && failure.getCause() != null) {
             return reason(failure.getCause());
         }
+        if (failure instanceof RuntimeException && !(failure instanceof Unusable) && isOurs(failure)) {
+            throw new IllegalStateException("internal error in the JSON Schema check: " + failure, failure);
+        }
         return failure instanceof StackOverflowError ? "it is nested too deeply" : String.valueOf(failure.getMessage());
+    }
+
+    /** The library fails in many ways on a bad schema, and it calls our hooks, so only the innermost caller tells whose failure it is. */
+    private static boolean isOurs(Throwable failure) {
+        return Stream.of(failure.getStackTrace())
+                .map(StackTraceElement::getClassName)
+                .takeWhile(name -> !name.startsWith("com.networknt."))
+                .anyMatch(name -> name.startsWith("io.tidemark."));
     }
 }
