@@ -3,6 +3,7 @@ package io.tidemark.cli.group;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.SelectsTopics;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
             "  tidemark group seek billing --topic orders --to earliest",
             "  tidemark group seek billing --topic orders/3 --to +1 --yes"
         })
-final class GroupSeek extends OffsetsCommand {
+final class GroupSeek extends OffsetsCommand implements SelectsTopics {
     @Option(
             names = {"-t", "--topic"},
             paramLabel = "TOPIC[/P]",
@@ -50,6 +51,8 @@ final class GroupSeek extends OffsetsCommand {
                             + "@epoch milliseconds), or an age such as -5m")
     private String to = "";
 
+    private List<String> selectedTopics = List.of();
+
     @Override
     int run(Admin admin) {
         SeekTarget target = SeekTarget.parse(to, new SystemClock());
@@ -57,6 +60,8 @@ final class GroupSeek extends OffsetsCommand {
             throw new CommandFailure(ExitCode.USAGE, "--topic is required when --to is an offset");
         }
         SortedMap<TopicPartition, String> topicIds = select(admin);
+        selectedTopics =
+                topicIds.keySet().stream().map(TopicPartition::topic).distinct().toList();
         SortedMap<TopicPartition, GroupOffset> before = offsetsOfInactiveGroup(admin);
         if (selected.isEmpty()) {
             before.forEach((partition, offset) -> topicIds.put(partition, offset.topicId()));
@@ -83,6 +88,11 @@ final class GroupSeek extends OffsetsCommand {
             wanted.add(new GroupOffset(partition, topicId, offset, "", 0));
         });
         return change(admin, before, wanted);
+    }
+
+    @Override
+    public List<String> selectedTopics() {
+        return selectedTopics;
     }
 
     private long shifted(TopicPartition partition, @Nullable Long committed, long records) {

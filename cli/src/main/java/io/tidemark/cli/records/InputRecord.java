@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of a record that one input line gives; a parser fills them in. */
 final class InputRecord {
+    /** The most that {@link #detach} copies. */
+    static final int MAX_DETACHED_BYTES = 1 << 20;
+
+    /** About what the objects of one header take. */
+    private static final int HEADER_BYTES = 128;
+
     @Nullable
     Integer partition;
 
@@ -38,6 +44,31 @@ final class InputRecord {
 
     void setTimestampMs(String text) {
         timestampMs = number("the timestamp", text, RecordBatchBuilder.NO_TIMESTAMP, Long.MAX_VALUE);
+    }
+
+    /** Copies the parts out of their batch, which they would keep in memory. Returns false, and copies nothing, if they are large. */
+    boolean detach() {
+        long bytes = size(key) + size(value);
+        for (Header header : headers) {
+            bytes += size(header.value()) + header.key().length() + HEADER_BYTES;
+        }
+        if (bytes > MAX_DETACHED_BYTES) {
+            return false;
+        }
+        key = copy(key);
+        value = copy(value);
+        headers.replaceAll(header -> new Header(header.key(), copy(header.value())));
+        return true;
+    }
+
+    private static long size(@Nullable ByteBuffer part) {
+        return part == null ? 0 : part.remaining();
+    }
+
+    private static @Nullable ByteBuffer copy(@Nullable ByteBuffer part) {
+        return part == null
+                ? null
+                : ByteBuffer.allocate(part.remaining()).put(part.duplicate()).flip();
     }
 
     private static long number(String what, String text, long min, long max) {

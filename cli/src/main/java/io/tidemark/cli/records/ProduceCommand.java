@@ -7,6 +7,7 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReadsBatch;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.Terminals;
 import io.tidemark.client.Tidemark;
@@ -50,7 +51,7 @@ import picocli.CommandLine.Spec;
             "  echo id7:paid | tidemark produce orders -K : -H source=shell",
             "  tidemark produce copy --input json --from-file orders.jsonl -z lz4"
         })
-public final class ProduceCommand implements Callable<Integer> {
+public final class ProduceCommand implements Callable<Integer>, ReadsBatch {
     private static final Duration INTERRUPT_PATIENCE = Duration.ofSeconds(5);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -116,6 +117,12 @@ public final class ProduceCommand implements Callable<Integer> {
     private final Object sending = new Object();
 
     private boolean reported;
+    private Runnable onBatchDropped = () -> {};
+
+    @Override
+    public void onBatchDropped(Runnable listener) {
+        onBatchDropped = listener;
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -139,7 +146,12 @@ public final class ProduceCommand implements Callable<Integer> {
         ProducerRecord record;
         TargetTopic target;
         try {
-            record = input.completer(topic).apply(one.read(cluster));
+            var completer = input.completer(topic);
+            InputRecord parts = one.read(cluster);
+            if (parts.detach()) {
+                onBatchDropped.run();
+            }
+            record = completer.apply(parts);
             target = TargetTopic.find(cluster, topic, input.partition());
             target.check(record);
         } catch (IllegalArgumentException e) {

@@ -3,6 +3,8 @@ package io.tidemark.cli.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.Tidemark;
+import io.tidemark.cli.support.ReadsBatch;
+import io.tidemark.cli.support.SelectsTopics;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -26,9 +29,15 @@ final class RemoteCommandsTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
+    private Consumer<Object> beforeRun = command -> {};
+
     private int run(String address, String... arguments) {
-        String command = arguments[arguments[0].startsWith("-") ? 1 : 0];
-        CommandLine line = Tidemark.commandLine(command, environment, Path.of("/nonexistent"));
+        CommandLine line = Tidemark.commandLineFor(List.of(arguments), environment, Path.of("/nonexistent"));
+        CommandLine called = line;
+        for (String word : arguments) {
+            called = called.getSubcommands().getOrDefault(word, called);
+        }
+        beforeRun.accept(called.getCommand());
         line.setOut(new PrintWriter(out));
         line.setErr(new PrintWriter(err));
         List<String> all = new ArrayList<>(List.of(arguments));
@@ -175,5 +184,33 @@ final class RemoteCommandsTest {
                 .contains("BROKER_NOT_AVAILABLE")
                 .contains("next: ");
         assertThat(out).hasToString("");
+    }
+
+    @Test
+    void shouldTellWhichTopicsASeekHasSelected() throws IOException {
+        List<SelectsTopics> seeks = new ArrayList<>();
+        beforeRun = command -> seeks.add((SelectsTopics) command);
+
+        // It fails later, since the stub has no groups.
+        ask("group", "seek", "g", "--topic", "orders/0,orders", "--to", "earliest", "--dry-run");
+
+        assertThat(seeks.get(0).selectedTopics()).containsExactly("orders");
+    }
+
+    @Test
+    void shouldDropTheBatchBeforeItTurnsToTheTargetTopic() throws IOException {
+        beforeRun = command -> ((ReadsBatch) command).onBatchDropped(() -> err.append("dropped;"));
+
+        assertThat(ask("produce", "orders", "--value", "a", "--partition", "7")).isNotZero();
+
+        assertThat(err.toString()).startsWith("dropped;").contains("not 7");
+    }
+
+    @Test
+    void shouldTrainThroughAProfile(@TempDir Path directory) throws IOException {
+        try (StubBroker broker = new StubBroker()) {
+            assertThat(ArchiveTraining.run("topic list -o name", broker, directory.resolve("profiles.yaml")))
+                    .isZero();
+        }
     }
 }

@@ -4,7 +4,8 @@ import io.tidemark.cli.console.web.Link;
 import io.tidemark.cli.console.web.Section;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param command one that has {@code --dry-run}, and that ends without waiting for long work
  * @param back the page of the form
  * @param then the page that shows the effect
- * @param topics those that must still be the same topics when the change is applied
- * @param turn held while the command or its dry run runs; null if it needs little memory
+ * @param topics those that must still be the same topics when the change is applied, beside those that the dry run reports
+ * @param turn held until the command or its dry run has ended or has dropped its batch; null if it needs little memory
  */
 public record Change(
         Section section,
@@ -37,15 +38,23 @@ public record Change(
         return new Change(section, title, command, back, then, topics, shared);
     }
 
-    <T> T inTurn(Supplier<T> work) {
-        if (turn == null) {
-            return work.get();
+    /** @param work gets an action that ends the turn early */
+    <T> T inTurn(Function<Runnable, T> work) {
+        Semaphore held = turn;
+        if (held == null) {
+            return work.apply(() -> {});
         }
-        turn.acquireUninterruptibly();
+        AtomicBoolean isEnded = new AtomicBoolean();
+        Runnable end = () -> {
+            if (!isEnded.getAndSet(true)) {
+                held.release();
+            }
+        };
+        held.acquireUninterruptibly();
         try {
-            return work.get();
+            return work.apply(end);
         } finally {
-            turn.release();
+            end.run();
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,22 +60,23 @@ public final class Changes {
         Proposal(Change change) {
             this.change = change;
             CommandRunner.Result ended =
-                    change.inTurn(() -> commands.run(change.command().flag("--dry-run")));
+                    change.inTurn(endTurn -> commands.run(change.command().flag("--dry-run"), endTurn));
             this.prompts = new Prompts(ended.questions());
             this.confirmed = prompts.answer(change.command());
             this.dryRun = Printed.of(ended.exitCode(), prompts.omitFrom(ended.lines()));
             if (ended.isOk()) {
-                change.topics().forEach(topic -> idsAtDryRun.put(topic, topicIds.apply(topic)));
+                Stream.concat(change.topics().stream(), ended.topics().stream())
+                        .forEach(topic -> idsAtDryRun.put(topic, topicIds.apply(topic)));
             }
         }
 
-        CommandRunner.Result run() {
+        CommandRunner.Result run(Runnable endTurn) {
             try {
                 idsAtDryRun.forEach(this::requireSame);
             } catch (CommandFailure e) {
                 return CommandRunner.Result.failed(e.exitCode(), "nothing was changed: " + e.getMessage());
             }
-            return commands.run(confirmed);
+            return commands.run(confirmed, endTurn);
         }
 
         private void requireSame(String topic, String id) {

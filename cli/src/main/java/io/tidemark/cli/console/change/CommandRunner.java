@@ -3,11 +3,14 @@ package io.tidemark.cli.console.change;
 import io.tidemark.cli.support.CommandLines;
 import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.ReadsBatch;
+import io.tidemark.cli.support.SelectsTopics;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -16,10 +19,11 @@ public final class CommandRunner {
     private final CommandLines commandLines;
     private final Supplier<Map<String, String>> connection;
 
-    /** How a command ended, what it printed, and what it wanted confirmed. */
-    public record Result(int exitCode, String out, String err, List<Confirmation.Question> questions) {
+    /** How a command ended, what it printed, what it wanted confirmed, and the topics of a {@link SelectsTopics}. */
+    public record Result(
+            int exitCode, String out, String err, List<Confirmation.Question> questions, List<String> topics) {
         static Result failed(int exitCode, String message) {
-            return new Result(exitCode, "", message, List.of());
+            return new Result(exitCode, "", message, List.of(), List.of());
         }
 
         public boolean isOk() {
@@ -28,7 +32,7 @@ public final class CommandRunner {
 
         /** All that it printed. */
         public List<String> lines() {
-            return (out + err).lines().toList();
+            return Stream.concat(out.lines(), err.lines()).toList();
         }
     }
 
@@ -40,22 +44,32 @@ public final class CommandRunner {
 
     /** Blocks until the command ends. Only {@link Changes} may run one that changes the cluster. */
     public Result run(Invocation invocation) {
+        return run(invocation, () -> {});
+    }
+
+    /** @param onBatchDropped for a {@link ReadsBatch} */
+    Result run(Invocation invocation, Runnable onBatchDropped) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine root = commandLines.create(invocation.command().get(0));
+        CommandSpec command = commandOf(root, invocation);
+        if (command.userObject() instanceof ReadsBatch reader) {
+            reader.onBatchDropped(onBatchDropped);
+        }
         int exitCode;
         try {
             exitCode = root.setOut(new PrintWriter(out))
                     .setErr(new PrintWriter(err))
                     .execute(connected(invocation).words().toArray(String[]::new));
         } catch (OutOfMemoryError e) {
-            // One large array could not be allocated. The page must still show that the command has ended.
-            return Result.failed(
-                    ExitCode.FAILED,
-                    "the command ran out of memory; start the console with a larger heap, such as TIDEMARK_HEAP_OPTS=-Xmx1g");
+            // One large array could not be allocated. The page must still show how far the command got.
+            exitCode = ExitCode.FAILED;
+            err.append("the command ran out of memory, and may have done more than it printed; ")
+                    .append("start the console with a larger heap, such as TIDEMARK_HEAP_OPTS=-Xmx1g");
         }
-        return new Result(
-                exitCode, out.toString(), err.toString(), Confirmation.questionsOf(commandOf(root, invocation)));
+        List<String> topics =
+                command.userObject() instanceof SelectsTopics selection ? selection.selectedTopics() : List.of();
+        return new Result(exitCode, out.toString(), err.toString(), Confirmation.questionsOf(command), topics);
     }
 
     /** What {@link #run} runs, for a shell. */

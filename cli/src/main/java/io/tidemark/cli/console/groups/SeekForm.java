@@ -100,13 +100,7 @@ record SeekForm(Link action, List<Choice> choices, Map<String, FieldValue> form,
                 .argument(id)
                 .optionIfGiven("--topic", request.text("topic"))
                 .option("--to", Target.named(request.text("to")).option(value(request)));
-        String[] topics = Stream.of(request.text("topic").split(",", -1))
-                .map(each -> each.split("/", 2)[0].strip())
-                .filter(name -> !name.isEmpty())
-                .distinct()
-                .toArray(String[]::new);
-        return new Change(Section.GROUPS, "Move the offsets of group " + id, command, back(request), Section.group(id))
-                .withTopics(topics);
+        return new Change(Section.GROUPS, "Move the offsets of group " + id, command, back(request), Section.group(id));
     }
 
     private static String mistake(Request request) {

@@ -14,6 +14,8 @@ import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Failures;
+import io.tidemark.cli.support.ReadsBatch;
+import io.tidemark.cli.support.SelectsTopics;
 import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +44,10 @@ final class ChangesTest {
     private final Semaphore turn = new Semaphore(1);
     private Supplier<String> topicId = () -> "first";
     private Runnable whileRunning = () -> {};
+    private Runnable afterPrinting = () -> {};
+    private Runnable dropBatch = () -> {};
+    private List<String> formTopics = List.of("orders");
+    private List<String> commandTopics = List.of();
     private Prompt prompt = Prompt.YES;
 
     enum Prompt {
@@ -59,7 +65,7 @@ final class ChangesTest {
 
     /** Prints its name, fails for the name "bad", and tells how it was run. */
     @Command(name = "make")
-    private final class Make implements Callable<Integer> {
+    private final class Make implements Callable<Integer>, ReadsBatch, SelectsTopics {
         @Spec
         private CommandSpec spec;
 
@@ -76,6 +82,16 @@ final class ChangesTest {
         private String bootstrap;
 
         @Override
+        public void onBatchDropped(Runnable listener) {
+            dropBatch = listener;
+        }
+
+        @Override
+        public List<String> selectedTopics() {
+            return commandTopics;
+        }
+
+        @Override
         public Integer call() {
             switch (prompt) {
                 case YES -> shared.confirmation.require("It costs <much>.", "not made");
@@ -87,6 +103,7 @@ final class ChangesTest {
             whileRunning.run();
             spec.commandLine().getOut().println(name);
             spec.commandLine().getErr().println("a warning");
+            afterPrinting.run();
             return name.equals("bad") ? ExitCode.FAILED : ExitCode.OK;
         }
     }
@@ -106,7 +123,7 @@ final class ChangesTest {
                                         Invocation.of("make").argument(request.text("name")),
                                         Link.to("back"),
                                         Link.to("then"))
-                                .withTopics("orders")
+                                .withTopics(formTopics.toArray(String[]::new))
                                 .withTurn(turn));
     }
 
@@ -334,5 +351,46 @@ final class ChangesTest {
         post("change", "id=1");
 
         assertThat(page(1)).contains("larger heap").doesNotContain("Running");
+    }
+
+    @Test
+    void shouldShowWhatACommandPrintedBeforeItRanOutOfMemory() {
+        start(true);
+        post("make", "name=written");
+        afterPrinting = () -> {
+            throw new OutOfMemoryError();
+        };
+
+        post("change", "id=1");
+
+        assertThat(page(1)).contains("written\na warning\nthe command ran out of memory, and may have done more");
+    }
+
+    @Test
+    void shouldEndTheTurnOnceTheCommandHasDroppedItsBatch() {
+        List<Integer> permits = new ArrayList<>();
+        whileRunning = () -> dropBatch.run();
+        afterPrinting = () -> permits.add(turn.availablePermits());
+        start(true);
+
+        post("make", "name=a");
+        post("change", "id=1");
+
+        assertThat(permits).containsExactly(1, 1);
+        assertThat(turn.availablePermits()).isOne();
+    }
+
+    @Test
+    void shouldCheckTheTopicsThatTheCommandHasSelected() {
+        formTopics = List.of();
+        commandTopics = List.of("jobs");
+        start(true);
+        post("make", "name=a");
+        topicId = () -> "second";
+
+        post("change", "id=1");
+
+        assertThat(events).doesNotContain("run at b:1");
+        assertThat(page(1)).contains("topic jobs was deleted and created again");
     }
 }

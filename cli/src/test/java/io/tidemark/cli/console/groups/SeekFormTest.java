@@ -52,15 +52,4 @@ final class SeekFormTest {
         assertThat(SeekForm.correction(sent)).isEmpty();
         return SeekForm.change(sent);
     }
-
-    @Test
-    void shouldNameTheTopicsThatMustStayTheSame() {
-        String fields = "id=g&to=earliest&topic=";
-
-        assertThat(SeekForm.change(Request.of(Request.Method.POST, "", fields + "a/0,a/1,b"))
-                        .topics())
-                .containsExactly("a", "b");
-        assertThat(SeekForm.change(Request.of(Request.Method.POST, "", fields)).topics())
-                .isEmpty();
-    }
 }
