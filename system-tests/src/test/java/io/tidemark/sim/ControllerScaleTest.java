@@ -88,6 +88,14 @@ final class ControllerScaleTest {
                 .sum();
         System.out.println("bytes of paths and content for each partition: " + bytes / partitions);
 
+        ControllerLoop standby = stand(3);
+        loops.advance(ONE_WAY.multipliedBy(100));
+        long beforeRehearsal = zooKeeper.requests();
+        standby.rehearse();
+        loops.advance(ONE_WAY.multipliedBy(100));
+        assertThat(zooKeeper.requests() - beforeRehearsal).as("a warm-up").isBetween(300L, 420L);
+        standby.stop();
+
         first.stop();
         ControllerLoop second = stand(2);
         Cost failover = measure("failover", second, state -> state.topics().size() == topics);

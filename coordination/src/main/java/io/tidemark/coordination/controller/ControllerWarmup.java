@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warms up the controller code on a broker that is not the controller: reads the state, decides what a death would lead to, encodes
+ * Warms up the controller code on a broker that is not the controller: reads a part of the state, decides what a death would lead to, encodes
  * what would be written, and drops it all. Decisions have no effects, so nothing comes of it.
  *
  * <p>A process that does this for the first time loads some hundred classes and takes more than half a second; a broker had
@@ -24,8 +24,13 @@ final class ControllerWarmup {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerWarmup.class);
     private static final Mandate NONE = new Mandate(0, 0);
 
-    /** Each costs a pass over the cluster, on the loop of the ZooKeeper session. */
+    /** Each costs a pass over that part, on the loop of the ZooKeeper session. */
     private static final int MAX_DEATHS = 3;
+
+    /** Enough to have the code compiled. The broker's registration waits on the same loop, so the work must not grow with the cluster. */
+    private static final int MAX_PARTITIONS = 300;
+
+    private static final int MAX_TOPICS = 30;
 
     private ControllerWarmup() {}
 
@@ -38,7 +43,7 @@ final class ControllerWarmup {
                         LOG.debug("skipping the controller warm-up: {}", loaded);
                     }
                 })
-                .start();
+                .startSample(MAX_TOPICS, MAX_PARTITIONS);
     }
 
     private static void play(ClusterMachine machine, ClusterState state) {

@@ -62,6 +62,9 @@ final class StateLoader {
     private VersionedFormat format;
     private @Nullable Loaded failure;
     private int open;
+    private int maxTopics = Integer.MAX_VALUE;
+    private int partitionsLeft = Integer.MAX_VALUE;
+    private boolean isSample;
 
     /** What was found. */
     sealed interface Loaded {
@@ -101,13 +104,24 @@ final class StateLoader {
         this.done = done;
     }
 
+    /**
+     * Reads only so many topics, and their first partitions: so many in all, and at least one each. The state has no reassignments, which
+     * might name the rest, and must never be acted on.
+     */
+    void startSample(int topicCount, int partitionCount) {
+        isSample = true;
+        maxTopics = topicCount;
+        partitionsLeft = partitionCount;
+        start();
+    }
+
     void start() {
         open++;
         read(ZkPaths.BROKER_POLICY, ZkCodec::decodeBrokerPolicy, Missing.ALLOWED, (read, version) -> {
             policy = new VersionedPolicy(read, version);
         });
         list(ZkPaths.BROKER_INCARNATIONS, names -> names.forEach(this::incarnation));
-        list(ZkPaths.TOPICS, names -> names.forEach(this::topic));
+        list(ZkPaths.TOPICS, names -> names.stream().limit(maxTopics).forEach(this::topic));
         list(ZkPaths.DELETIONS, names -> names.forEach(this::deletionOrPurge));
         list(ZkPaths.REASSIGNMENTS, names -> names.forEach(this::reassignment));
         list(
@@ -167,8 +181,9 @@ final class StateLoader {
             if (content.staging()) {
                 findStaged(name, content, nodes);
             }
-            List<Integer> numbers =
-                    IntStream.range(0, content.partitions()).boxed().toList();
+            int count = Math.min(content.partitions(), Math.max(1, partitionsLeft));
+            partitionsLeft -= count;
+            List<Integer> numbers = IntStream.range(0, count).boxed().toList();
             for (int from = 0; from < numbers.size(); from += PARTITIONS_PER_READ) {
                 partitions(
                         name,
@@ -405,7 +420,7 @@ final class StateLoader {
                         .withPendingDeletions(pendingDeletions)
                         .withPurges(purges)
                         .withLinks(unreadable.withStandIns(links))
-                        .withReassignments(unreadable.usable(reassignments)),
+                        .withReassignments(isSample ? List.of() : unreadable.usable(reassignments)),
                 carried,
                 unreadable,
                 rollback);
