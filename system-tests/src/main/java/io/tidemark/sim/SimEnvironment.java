@@ -162,6 +162,12 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
         return settings.upkeep().clockTick();
     }
 
+    /** As with {@code num.io.threads=1}, which the recorded seeds and traces depend on. */
+    @Override
+    public int syncFlushers(int directories) {
+        return 1;
+    }
+
     @Override
     public ThreadCounts threadCounts() {
         ThreadCounts small = ThreadCounts.of(2);

@@ -188,7 +188,7 @@ final class BrokerKeys {
     static final ConfigKey<Integer> NUM_RECOVERY_THREADS = ConfigKey.integer("num.recovery.threads.per.data.dir", 0, 64)
             .withDefault("0")
             .doc(
-                    "Logs of a directory that are checked at the same time after a crash. 0 is up to a quarter of num.io.threads.");
+                    "Logs of a directory that are checked at the same time after a crash. 0 derives it from num.io.threads; 1 suits a spinning disk.");
     static final ConfigKey<Duration> PRODUCER_ID_EXPIRATION = ConfigKey.age("producer.id.expiration.ms", 1)
             .withDefault("86400000")
             .doc("How long the state of an inactive producer is kept.");

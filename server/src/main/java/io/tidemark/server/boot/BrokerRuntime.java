@@ -244,7 +244,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
         int directories = storage.logDirectories().size();
         int perDirectory = storage.recoveryThreadsPerDirectory() > 0
                 ? storage.recoveryThreadsPerDirectory()
-                : threads.perDirectory(directories);
+                : threads.perBusyDirectory(directories);
         return pool("log-loader", Math.max(1, perDirectory * directories));
     }
 

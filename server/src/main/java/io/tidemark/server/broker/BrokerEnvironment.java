@@ -39,6 +39,11 @@ public interface BrokerEnvironment {
     /** How many loops or threads the components open. */
     ThreadCounts threadCounts();
 
+    /** The flushers of each log directory with {@code log.flush.mode=sync}. */
+    default int syncFlushers(int directories) {
+        return threadCounts().perBusyDirectory(directories);
+    }
+
     Scheduler scheduler();
 
     /** Runs deferred log I/O, separately, so that epoch-file fsyncs after a failover cannot delay timeouts. */

@@ -53,12 +53,19 @@ final class Storage {
         this.paths = config.storage().logDirectories();
         this.bootId = environment.bootId();
         this.randomness = environment.randomness("directory");
-        boolean requestsWait =
-                config.log().flush().mode() == FlushMode.SYNC || config.transactionFlushMode() == FlushMode.SYNC;
-        int flushersPerDirectory = requestsWait ? environment.threadCounts().perDirectory(paths.size()) : 1;
+        int flushersPerDirectory = flushersPerDirectory(config, environment, paths.size());
         this.flushers =
                 LogFlushers.onLoops(paths, flushersPerDirectory, environment.loops(), environment.storageFailures());
         this.marks = new ClusterMarkFiles(files, paths);
+    }
+
+    private static int flushersPerDirectory(BrokerConfig config, BrokerEnvironment environment, int directories) {
+        if (config.log().flush().mode() == FlushMode.SYNC) {
+            return environment.syncFlushers(directories);
+        }
+        return config.transactionFlushMode() == FlushMode.SYNC
+                ? environment.threadCounts().perDirectory(directories)
+                : 1;
     }
 
     /** The cluster that the directories belong to, if any of them was used before. */

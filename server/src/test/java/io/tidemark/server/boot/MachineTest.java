@@ -47,6 +47,12 @@ final class MachineTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, 1, 4", "2, 12, 1", "16, 1, 16", "32, 1, 16", "32, 4, 8", "32, 12, 2", "128, 1, 32"})
+    void shouldRunMoreFsyncsAtOnceWhereEveryLogNeedsOne(int processors, int directories, int each) {
+        assertThat(ThreadCounts.of(processors).perBusyDirectory(directories)).isEqualTo(each);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2, 1, 1", "2, 12, 1", "32, 1, 8", "32, 4, 8", "32, 12, 2", "32, 40, 1"})
     void shouldShareTheThreadsForDisksAmongTheDirectories(int processors, int directories, int each) {
         assertThat(ThreadCounts.of(processors).perDirectory(directories)).isEqualTo(each);

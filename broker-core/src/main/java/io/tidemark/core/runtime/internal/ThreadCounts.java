@@ -12,6 +12,7 @@ public record ThreadCounts(int network, int io, int coordinators, int background
     private static final int MIN_NETWORK = 2;
     private static final int MIN_IO = 4;
     private static final int MIN_BACKGROUND = 2;
+    private static final int DISK_QUEUE_DEPTH = 16;
 
     /** The defaults for a process that may use this many processors. */
     public static ThreadCounts of(int processors) {
@@ -22,9 +23,17 @@ public record ThreadCounts(int network, int io, int coordinators, int background
                 Math.max(MIN_BACKGROUND, processors / 4));
     }
 
-    /** The threads that fsync or recover the logs of one directory: a quarter of {@link #io}, and for all directories at most that. */
+    /** The threads that fsync the transactions of one directory: a quarter of {@link #io}, and for all directories at most that. */
     public int perDirectory(int directories) {
         return Math.max(1, io / Math.max(MIN_IO, directories));
+    }
+
+    /**
+     * The threads of one directory where every log needs an fsync, in sync mode and after a crash. They mostly wait, and a disk serves many
+     * fsyncs in the time of one: so the directory's whole share of {@link #io}, up to 16, and at least {@link #perDirectory}.
+     */
+    public int perBusyDirectory(int directories) {
+        return Math.max(perDirectory(directories), Math.min(DISK_QUEUE_DEPTH, io / Math.max(1, directories)));
     }
 
     /** Into how many parts, each with its own lock, a structure is split that all network threads use. */
