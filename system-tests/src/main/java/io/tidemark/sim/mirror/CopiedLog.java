@@ -119,8 +119,16 @@ final class CopiedLog {
         long end = copiedEnd();
         return cluster.checks().committed(partition, 0).stream()
                 .filter(batch -> !isOwn(batch.epoch()) && !batch.records().isEmpty() && batch.lastOffset() < end)
-                .reduce((earlier, later) -> later)
+                .reduce((earlier, later) -> earlier.baseOffset() > later.lastOffset() && leaderHas(earlier) ? earlier : later)
                 .flatMap(history::original);
+    }
+
+    /** If a restore undoes a truncation, its batches are seen to be committed again in any order. */
+    private boolean leaderHas(BatchMark batch) {
+        return cluster.checks().mirrors().of(partition).stream()
+                .filter(ReplicaMirror::leads)
+                .map(replica -> replica.at(batch.baseOffset()))
+                .anyMatch(held -> held != null && held.isSame(batch));
     }
 
     /** The operator asks to truncate it there. */
