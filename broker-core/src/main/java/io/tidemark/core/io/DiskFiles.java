@@ -31,7 +31,7 @@ public final class DiskFiles implements Files {
     private final DescriptorWait descriptors = new DescriptorWait(pause -> LockSupport.parkNanos(pause.toNanos()));
     private volatile Semaphore appendDescriptors = new Semaphore(0);
 
-    /** Lets so many of the files that are opened from now on have a second descriptor, for faster appends. Not part of the API. */
+    @Override
     public void allowAppendDescriptors(int count) {
         appendDescriptors = new Semaphore(count);
     }

@@ -26,6 +26,11 @@ public final class FaultFiles implements Files {
     }
 
     @Override
+    public void allowAppendDescriptors(int count) {
+        delegate.allowAppendDescriptors(count);
+    }
+
+    @Override
     public FileHandle openForRead(Path file) throws IOException {
         pass(FileOperation.OPEN_FOR_READ, file);
         return new FaultHandle(file, delegate.openForRead(file));

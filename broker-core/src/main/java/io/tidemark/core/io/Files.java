@@ -113,4 +113,7 @@ public interface Files {
             super("lock is held by another process: " + file);
         }
     }
+
+    /** Lets so many of the files that are opened from now on have a second descriptor, for faster appends. Only a real disk uses it. */
+    default void allowAppendDescriptors(int count) {}
 }

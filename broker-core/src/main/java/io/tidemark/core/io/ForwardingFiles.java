@@ -5,12 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The base of decorators that change few operations. Default methods are not forwarded, so they go through the overrides. */
+/** The base of decorators that change few operations. Default operations on files are not forwarded, so they go through the overrides. */
 public abstract class ForwardingFiles implements Files {
     protected final Files delegate;
 
     protected ForwardingFiles(Files delegate) {
         this.delegate = delegate;
+    }
+
+    @Override
+    public void allowAppendDescriptors(int count) {
+        delegate.allowAppendDescriptors(count);
     }
 
     @Override

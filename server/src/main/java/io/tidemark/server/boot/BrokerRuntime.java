@@ -11,7 +11,6 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.CleanerConfig;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.StorageConfig;
-import io.tidemark.core.io.DiskFiles;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.Files;
@@ -130,9 +129,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
                 ProcessLimits.memoryMaps(Path.of("/proc")).orElse(Long.MAX_VALUE),
                 Runtime.getRuntime().maxMemory(),
                 config.maxPartitionsPerBroker());
-        if (platform.disk() instanceof DiskFiles disk) {
-            disk.allowAppendDescriptors(budget.appendFiles());
-        }
+        platform.disk().allowAppendDescriptors(budget.appendFiles());
     }
 
     private long directBytesForClients() {
