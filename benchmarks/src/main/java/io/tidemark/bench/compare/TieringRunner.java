@@ -41,7 +41,8 @@ record TieringRunner(ClusterAdmin admin, Measurement measurement) {
         long uploaded = records(topic, OffsetSpec.latestTiered());
         long written = records(topic, OffsetSpec.latest());
         // A part ends with a whole batch.
-        long waiting = (long) PARTITIONS * (PART_BYTES + (1 << 20)) / job.shape().recordBytes();
+        long waiting =
+                (long) PARTITIONS * (PART_BYTES + (1 << 20)) / job.shape().recordBytes();
         admin.awaitOffsets(topic, PARTITIONS, OffsetSpec.latestTiered(), written - waiting);
         Map<Metric, Double> values = new EnumMap<>(sample.values());
         values.put(Metric.UPLOADED_PERCENT, 100.0 * (uploaded - uploadedBefore) / (written - writtenBefore));

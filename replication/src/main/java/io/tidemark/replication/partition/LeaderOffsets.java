@@ -53,10 +53,7 @@ record LeaderOffsets(Log log, ReplicaTier tier, PartitionView view, LeaderMode m
     private OffsetLookup end(long offset, long epochStartOffset) {
         boolean mayFall = mode.mayPrecedeLowerEpoch(offset, epochStartOffset);
         return new OffsetLookup.Found(
-                offset,
-                view.leaderEpoch(),
-                -1,
-                mayFall ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
+                offset, view.leaderEpoch(), -1, mayFall ? tier.epochs().epochAt(offset - 1) : view.leaderEpoch());
     }
 
     private OffsetLookup notAvailable() {

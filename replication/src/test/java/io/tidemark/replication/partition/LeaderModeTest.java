@@ -25,7 +25,14 @@ final class LeaderModeTest {
 
     // Fails if: LeaderMode.mayPrecedeLowerEpoch trusts an epoch without a committed batch
     @ParameterizedTest
-    @CsvSource({"OWN, 9, false", "MIRROR, 9, true", "MIRROR, 10, true", "SWITCHED, 9, true", "SWITCHED, 10, true", "SWITCHED, 11, false"})
+    @CsvSource({
+        "OWN, 9, false",
+        "MIRROR, 9, true",
+        "MIRROR, 10, true",
+        "SWITCHED, 9, true",
+        "SWITCHED, 10, true",
+        "SWITCHED, 11, false"
+    })
     void shouldKnowWhereCopiesMayBeWhenTheEpochStartsAtTen(LeaderMode mode, long offset, boolean expected) {
         assertThat(mode.mayPrecedeLowerEpoch(offset, 10)).isEqualTo(expected);
     }

@@ -119,7 +119,8 @@ final class CopiedLog {
         long end = copiedEnd();
         return cluster.checks().committed(partition, 0).stream()
                 .filter(batch -> !isOwn(batch.epoch()) && !batch.records().isEmpty() && batch.lastOffset() < end)
-                .reduce((earlier, later) -> earlier.baseOffset() > later.lastOffset() && leaderHas(earlier) ? earlier : later)
+                .reduce((earlier, later) ->
+                        earlier.baseOffset() > later.lastOffset() && leaderHas(earlier) ? earlier : later)
                 .flatMap(history::original);
     }
 
