@@ -66,13 +66,18 @@ final class MirrorRolesTest {
     }
 
     @Test
-    void shouldGiveTheEndWithTheLeadersEpochAfterASwitch() {
+    void shouldGiveTheEndWithTheLeadersEpochAfterItsFirstCommit() {
         rig.source.append(2, 1);
         rig.copy();
         rig.lead(rig.mirror(Mode.FAILED_OVER, 0, -1), 1);
 
         assertThat(leader.consumerReads().lookup(OffsetLookup.Which.LATEST, -1))
-                .isEqualTo(new OffsetLookup.Found(2, rig.epoch, -1, rig.epoch));
+                .isEqualTo(new OffsetLookup.Found(2, rig.epoch, -1, 0));
+
+        leader.appendAsLeader(Batches.batch(0, 1, -1), -1, Acks.LEADER);
+
+        assertThat(leader.consumerReads().lookup(OffsetLookup.Which.LATEST, -1))
+                .isEqualTo(new OffsetLookup.Found(3, rig.epoch, -1, rig.epoch));
     }
 
     @Test
