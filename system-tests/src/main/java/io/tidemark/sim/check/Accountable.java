@@ -519,6 +519,13 @@ final class Accountable {
         if (confirmed.leaderEpoch() < tierEpoch) {
             dropForTier(entry);
         }
+        if (confirmed.leaderEpoch() == uncleanEpoch
+                && confirmed.isr().size() < confirmed.effectiveMinIsr()
+                && wasReplaced(batch)) {
+            // Only the winner's old high watermark shows this lost batch again. No in-sync set has committed it anew.
+            entry.members = 0;
+            settle(entry, Excuse.UNCLEAN_ELECTION);
+        }
         current.put(batch.baseOffset(), entry);
         inOrder.add(entry);
         hasCommittedUnaware |= firstUnawareEpoch != Integer.MAX_VALUE;
