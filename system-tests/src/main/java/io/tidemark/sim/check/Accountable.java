@@ -6,13 +6,10 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.excuse.Excuses;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -57,8 +54,8 @@ final class Accountable {
 
     /** Those of unaware leaders that a further restore has taken back. */
     private final List<PartitionState> forgottenStates = new ArrayList<>();
-    /** The committed tombstones, by key. Only looked up, and empty unless they are removed within the run. */
-    private final Map<String, NavigableSet<Long>> tombstones = new HashMap<>();
+    /** Empty unless tombstones are removed within the run. */
+    private final Tombstones tombstones = new Tombstones();
 
     private boolean forgetsDeletions;
     private int excusedBatches;
@@ -194,12 +191,7 @@ final class Accountable {
     /** The batch without its tombstones, and without the values that a tombstone has deleted, as far as those lie below the offset. */
     BatchMark undeleted(BatchMark batch, long endOffset) {
         List<RecordMark> left = new ArrayList<>(batch.records());
-        left.removeIf(record -> {
-            Long next = tombstones
-                    .getOrDefault(record.key(), Collections.emptyNavigableSet())
-                    .ceiling(record.offset());
-            return next != null && next < endOffset;
-        });
+        left.removeIf(record -> tombstones.isDeleted(record, endOffset));
         return withRecords(batch, left);
     }
 
@@ -529,11 +521,8 @@ final class Accountable {
         current.put(batch.baseOffset(), entry);
         inOrder.add(entry);
         hasCommittedUnaware |= firstUnawareEpoch != Integer.MAX_VALUE;
-        for (RecordMark record : batch.records()) {
-            String key = record.key();
-            if (forgetsDeletions && key != null && record.value() == null) {
-                tombstones.computeIfAbsent(key, unseen -> new TreeSet<>()).add(record.offset());
-            }
+        if (forgetsDeletions) {
+            tombstones.addFrom(batch);
         }
         settle(entry, Excuse.LOST_COPIES);
     }
