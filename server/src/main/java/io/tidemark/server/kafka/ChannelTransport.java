@@ -15,12 +15,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** A Netty channel as a {@link Transport}. Frames are slices of one pooled buffer, which is held only while it has bytes. */
 final class ChannelTransport implements Transport {
     /** Netty's largest read. A reserved frame has room for the read that ends it and begins the next. */
-    static final int READ_BYTES = 64 << 10;
+    private static final int READ_BYTES = 64 << 10;
 
     /** Responses go out in pieces of this size, so that the progress of a slow reader shows. */
     private static final int WRITE_BYTES = 128 << 10;
@@ -35,13 +34,6 @@ final class ChannelTransport implements Transport {
     private final boolean sendsFiles;
     private final RangeWrites ranges;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
-
-    /** The size of the frame with which the input begins, if it has room for all of it; else 0. */
-    private int reservedBytes;
-
-    /** The part of the input that the socket's latest read was given. */
-    private @Nullable ByteBuf lent;
-
     private boolean flushDue;
     private boolean hasInputEnded;
 
@@ -56,28 +48,8 @@ final class ChannelTransport implements Transport {
         this.ranges = new RangeWrites(channel, onSentFromFile.andThen(onSent), rest -> sendCopy(List.of(rest)));
     }
 
-    /**
-     * Called before each read of the socket, which releases the result or passes it to {@link #append}.
-     *
-     * @return the place of a reserved frame's next bytes; null if an ordinary read takes as many
-     */
-    @Nullable
-    ByteBuf lendRestOfFrame(int maxBytes) {
-        int length = Math.min(maxBytes, reservedBytes - input.readableBytes());
-        lent = length > READ_BYTES
-                ? input.retainedSlice(input.writerIndex(), length).clear()
-                : null;
-        return lent;
-    }
-
     /** Takes over the buffer. */
-    @SuppressWarnings("ReferenceEquality") // a buffer's equals compares its bytes
     void append(ByteBuf bytes) {
-        if (bytes == lent) {
-            input.writerIndex(input.writerIndex() + bytes.readableBytes());
-            bytes.release();
-            return;
-        }
         if (!input.isReadable()) {
             replaceInput(bytes);
             return;
@@ -120,13 +92,11 @@ final class ChannelTransport implements Transport {
     public void reserve(int frameBytes) {
         if (input.readableBytes() < frameBytes) {
             moveInput(frameBytes + READ_BYTES);
-            reservedBytes = frameBytes;
         }
     }
 
     @Override
     public void consume(int bytes) {
-        reservedBytes = 0;
         input.skipBytes(bytes);
         if (!input.isReadable()) {
             release();
@@ -273,7 +243,5 @@ final class ChannelTransport implements Transport {
     private void replaceInput(ByteBuf next) {
         input.release();
         input = next;
-        reservedBytes = 0;
-        lent = null;
     }
 }

@@ -42,11 +42,7 @@ final class KafkaChannelHandler extends ChannelInboundHandlerAdapter {
             handler.setCloseNotifyFlushTimeoutMillis(TLS_CLOSE_MS);
             channel.pipeline().addLast(handler);
         });
-        KafkaChannelHandler requests = new KafkaChannelHandler(channel, context, security);
-        if (security.tls().isEmpty()) {
-            channel.config().setRecvByteBufAllocator(new FrameReads(requests.transport));
-        }
-        channel.pipeline().addLast(requests);
+        channel.pipeline().addLast(new KafkaChannelHandler(channel, context, security));
     }
 
     @Override
