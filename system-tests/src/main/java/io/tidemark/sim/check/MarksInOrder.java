@@ -6,9 +6,13 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.replication.partition.PartitionView.Role;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks on each replica that log start, high watermark and log end are in this order; that the high watermark falls
@@ -17,17 +21,22 @@ import java.util.Map;
  */
 final class MarksInOrder implements Invariant {
     private final TruncationMode truncation;
+    private final Excuses excuses;
 
     /** By replica and process, how often a mirror has cut below its high watermark while it was being reset. Only looked up. */
     private final Map<Life, Long> orderedCuts = new HashMap<>();
+
+    /** The processes that have restarted a torn log, which counts as one cut. Only looked up. */
+    private final Set<Life> restartedTorn = new HashSet<>();
 
     private record Life(TopicPartition partition, long processNonce) {}
 
     /**
      * @param truncation truncations are not checked in the mode that is known to lose records
      */
-    MarksInOrder(TruncationMode truncation) {
+    MarksInOrder(TruncationMode truncation, Excuses excuses) {
         this.truncation = truncation;
+        this.excuses = excuses;
     }
 
     @Override
@@ -98,8 +107,14 @@ final class MarksInOrder implements Invariant {
             // The other checks see to it that nothing below the reset's offset is lost.
             orderedCuts.put(life, mirror.cutsBelowHighWatermark());
         }
-        long allowed = orderedCuts.getOrDefault(life, 0L) + (mirror.wasTornBelowStart() ? 1 : 0);
-        if (mirror.cutsBelowHighWatermark() > allowed && !mirror.wasDamaged()) {
+        long allowed = orderedCuts.getOrDefault(life, 0L) + (restartedTorn.contains(life) ? 1 : 0);
+        long further = mirror.cutsBelowHighWatermark() - allowed;
+        if (further <= 0 || mirror.wasDamaged()) {
+            return;
+        }
+        if (further == 1 && mirror.wasTornBelowStart() && restartedTorn.add(life)) {
+            excuses.use(Excuse.TORN_BELOW_START);
+        } else {
             throw violation("I1", mirror, "cut its log below its high watermark after clean elections");
         }
     }

@@ -47,6 +47,10 @@ public final class ReplicaMirror {
     private long damagedFrom = Long.MAX_VALUE;
 
     private boolean wasDamaged;
+
+    /** Where a power loss has left it empty, with too early a last epoch; until its start moves or it has a committed record. */
+    private long tornAt = NONE;
+
     private boolean wasTornBelowStart;
     private long restarts;
     private boolean hasJustRestarted;
@@ -89,7 +93,15 @@ public final class ReplicaMirror {
             List<BatchMark> more = now.read(end());
             add(more == null ? List.of() : more);
         }
+        followTear();
         return isNews;
+    }
+
+    private void followTear() {
+        wasTornBelowStart = tornAt != NONE;
+        if (wasTornBelowStart && (startOffset() != tornAt || highWatermark() > tornAt)) {
+            tornAt = NONE;
+        }
     }
 
     /** A look in the middle of an event. Empty unless it leads as at the last look, with a higher high watermark. */
@@ -153,6 +165,7 @@ public final class ReplicaMirror {
         latestByKey.clear();
         forcedInEarlierLives = 0;
         damagedFrom = Long.MAX_VALUE;
+        tornAt = NONE;
         generation++;
     }
 
@@ -169,10 +182,12 @@ public final class ReplicaMirror {
 
     /** It has started after a disaster, and ends where that committed batch does. */
     void recoveredUpTo(BatchMark committed) {
-        wasTornBelowStart |= startOffset() == logEnd() && !endsBeforeEpoch(0) && endsBeforeEpoch(committed.epoch());
+        if (startOffset() == logEnd() && !endsBeforeEpoch(0) && endsBeforeEpoch(committed.epoch())) {
+            tornAt = logEnd();
+        }
     }
 
-    /** Whether a power loss has left it empty, with too early a last epoch. It then restarts where that epoch ends, and removes no record. */
+    /** Whether it was still torn before its last change. Such a log restarts where its last epoch ends, and removes no committed record. */
     boolean wasTornBelowStart() {
         return wasTornBelowStart;
     }

@@ -89,7 +89,7 @@ public final class RunChecks {
         all.add(new LeaderHolds());
         all.add(new AckedByEnough(settings.flushMode()));
         all.add(new StateSteps(settings.unclean()));
-        all.add(new MarksInOrder(settings.truncation()));
+        all.add(new MarksInOrder(settings.truncation(), excuses));
         all.add(new CleanedBelowHighWatermark());
         all.add(new DeletedStays());
         all.add(oneLeader);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
+import io.tidemark.sim.excuse.Excuses;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -95,7 +96,7 @@ final class ExcusesTest {
     @Test
     void shouldLetOnlyTheDamagedReplicaCutBelowItsHighWatermark() {
         CheckRig rig = new CheckRig();
-        MarksInOrder invariant = new MarksInOrder(TruncationMode.LEADER_EPOCH);
+        MarksInOrder invariant = new MarksInOrder(TruncationMode.LEADER_EPOCH, new Excuses());
         rig.allHave(rig.record(STATE), "a");
         rig.check(invariant);
         rig.mirror(2).damaged(0);

@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,8 @@ import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +18,8 @@ import org.junit.jupiter.api.Test;
 final class MarksInOrderTest {
     private final CheckRig rig = new CheckRig();
     private final PartitionState state = CheckRig.state(1, 3, 0, 1, 2, 3);
-    private final MarksInOrder invariant = new MarksInOrder(TruncationMode.LEADER_EPOCH);
+    private final Excuses excuses = new Excuses();
+    private final MarksInOrder invariant = new MarksInOrder(TruncationMode.LEADER_EPOCH, excuses);
 
     @BeforeEach
     void allHaveTwo() {
@@ -113,6 +117,62 @@ final class MarksInOrderTest {
         rig.replica(2).cutTo(0).shows(recovered, Role.FOLLOWER, 0);
     }
 
+    @Test
+    void shouldExcuseOneRestartOfATornLog() {
+        tear();
+        restartAt(1, 1);
+        rig.check(invariant);
+        rig.replica(2).append(3, "m1");
+        rig.check(invariant);
+        assertThat(excuses.used()).containsExactly(Excuse.TORN_BELOW_START);
+
+        restartAt(0, 2);
+
+        refuses("I1: broker 2 cut its log");
+    }
+
+    // Fails if: ReplicaMirror.followTear ignores the log start
+    @Test
+    void shouldExcuseALaterProcessOnlyWhileTheLogIsStillTorn() {
+        tear();
+        rig.restartProcesses();
+        restartAt(1, 1);
+        rig.check(invariant);
+
+        rig.restartProcesses();
+        restartAt(0, 1);
+
+        refuses("I1: broker 2 cut its log");
+    }
+
+    // Fails if: ReplicaMirror.followTear ignores the high watermark
+    @Test
+    void shouldNotExcuseATornLogOnceItHasACommittedRecord() {
+        tear();
+        rig.replica(1).append(3, "m2").shows(state, Role.LEADER, 3);
+        rig.replica(2).append(3, "m2").shows(state, Role.FOLLOWER, 3);
+        rig.check(invariant);
+
+        restartAt(1, 1);
+
+        refuses("I1: broker 2 cut its log");
+        assertThat(excuses.used()).isEmpty();
+    }
+
+    /** Replica 2 is empty at offset 2, and its last epoch is older than that of the batch before. */
+    private void tear() {
+        rig.replica(2).start = 2;
+        rig.replica(2).cutTo(0).append(2, "m0", "m1").shows(state, Role.FOLLOWER, 2);
+        rig.check(invariant);
+        rig.mirror(2).recoveredUpTo(Marks.batch(1, 3, "m1"));
+    }
+
+    private void restartAt(long offset, long cutsOfProcess) {
+        rig.replica(2).start = offset;
+        rig.replica(2).cuts = cutsOfProcess;
+        rig.replica(2).cutTo(offset).shows(state, Role.FOLLOWER, offset);
+    }
+
     // I1
     // Fails if: MarksInOrder takes no notice of the truncation mode
     @Test
@@ -120,7 +180,7 @@ final class MarksInOrderTest {
         rig.replica(2).cuts = 1;
         rig.replica(2).cutTo(0).shows(state, Role.FOLLOWER, 0);
 
-        assertThatCode(() -> rig.check(new MarksInOrder(TruncationMode.HIGH_WATERMARK)))
+        assertThatCode(() -> rig.check(new MarksInOrder(TruncationMode.HIGH_WATERMARK, excuses)))
                 .doesNotThrowAnyException();
     }
 
