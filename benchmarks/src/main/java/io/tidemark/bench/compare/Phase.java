@@ -38,6 +38,14 @@ enum Phase {
         return this == STEADY || this == COLD_DISK;
     }
 
+    /** Whether its rows are meant to measure compiled code. */
+    boolean needsSteadyBrokers() {
+        return switch (this) {
+            case STEADY, COLD_DISK, TLS, SYNC, TIERING -> true;
+            case COLD, RECOVERY, FAILOVER, THREADS -> false;
+        };
+    }
+
     /** What a system's brokers are set to in this phase alone, as KEY=VALUE. */
     List<String> settings(String system) {
         return switch (this) {

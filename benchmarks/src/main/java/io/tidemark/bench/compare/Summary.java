@@ -19,6 +19,9 @@ record Summary(
         Optional<Spread> ratio,
         Optional<Figures> baseline,
         Optional<Spread> baselineRatio) {
+    /** In percentage points of a cluster's processor time. */
+    private static final double MAX_COMPILER_HANDICAP = 10;
+
     /**
      * Figures of several repetitions.
      *
@@ -123,7 +126,20 @@ record Summary(
         };
         boolean isBehindBaseline =
                 isAlsoHeldToBaseline() && baselineRatio.orElseThrow().median() > 1;
-        return figure.map(each -> row.target().isMet(each) && !isBehindBaseline);
+        return figure.map(each -> row.target().isMet(each) && !isBehindBaseline)
+                .filter(met -> (met ? compilerAdvantage() : -compilerAdvantage()) <= MAX_COMPILER_HANDICAP);
+    }
+
+    /** By how many points the other system's JIT compilers were busier than ours. A verdict may be due to that alone. */
+    private double compilerAdvantage() {
+        Optional<Figures> other = switch (row.target().kind()) {
+            case RATIO_AT_LEAST, RATIO_AT_MOST -> reference;
+            case BASELINE_AT_LEAST, BASELINE_AT_MOST, VALUE_AT_MOST -> baseline;
+        };
+        if (!row.phase().needsSteadyBrokers() || other.isEmpty() || tidemark.isEmpty()) {
+            return 0;
+        }
+        return other.get().maxCompilerPercent() - tidemark.get().maxCompilerPercent();
     }
 
     String target() {

@@ -86,6 +86,23 @@ final class SummaryTest {
     }
 
     @Test
+    void shouldGiveNoVerdictThatBusyCompilersMayHaveCaused() {
+        Sample steadyKafka = compiling("kafka", 100, 0.5);
+        Sample coldKafka = compiling("kafka", 100, 4.5);
+
+        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 30, 0.2)).isMet()).contains(true);
+        assertThat(summary("cpu-1k-16k", coldKafka, compiling("tidemark", 30, 0.2)).isMet()).isEmpty();
+        assertThat(summary("cpu-1k-16k", coldKafka, compiling("tidemark", 40, 0.2)).isMet()).contains(false);
+        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 30, 3)).isMet()).contains(true);
+        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 40, 3)).isMet()).isEmpty();
+    }
+
+    private static Sample compiling(String system, double secondsPerGb, double compilerSeconds) {
+        Map<Metric, Double> values = Map.of(Metric.BROKER_CPU_SECONDS_PER_GB, secondsPerGb);
+        return new Sample(id(system, Job.PRODUCE_1K_16K, 1), values, usage(compilerSeconds, 0));
+    }
+
+    @Test
     void shouldReportTheBaselineBesideARowWithATargetOfItsOwn() {
         Job job = Job.PRODUCE_1K_16K;
         List<Sample> samples = List.of(cpu("kafka", job, 40), cpu("tidemark", job, 12), cpu("baseline", job, 10));
