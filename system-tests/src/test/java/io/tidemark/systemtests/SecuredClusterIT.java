@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SecuredClusterIT {
     private static final String PASSWORD = "open-sesame";
     private static final Duration SESSION = Duration.ofSeconds(60);
+    private static final String EXPIRY = "tidemark_tls_certificate_expiry_timestamp_seconds{certificate=\"broker\"";
 
     private final List<String> secrets = new ArrayList<>(List.of(PASSWORD, "PRIVATE KEY"));
     private final StringBuilder printed = new StringBuilder();
@@ -218,15 +219,17 @@ final class SecuredClusterIT {
         assertThat(as(root, "acl create -o name" + fromHere))
                 .contains("DENY app WRITE on topic orders from 127.0.0.0/8");
         await().atMost(SESSION).untilAsserted(() -> assertThat(as(app, produce)).startsWith("1 "));
-        await().untilAsserted(() ->
-                assertThat(as(root, "acl test --host 127.0.0.1" + right)).startsWith("2 denied"));
+        await().atMost(SESSION)
+                .untilAsserted(() -> assertThat(as(root, "acl test --host 127.0.0.1" + right))
+                        .startsWith("2 denied"));
         assertThat(as(root, "acl test --host ::1" + right)).isEqualTo("0 allowed");
         assertThat(as(root, "acl create --host app.example.net" + right)).contains("a host is");
         assertThat(as(root, "acl delete --yes" + fromHere)).startsWith("0 ");
         assertThat(as(root, "acl delete" + right)).startsWith("4 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("0 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("2 ");
-        await().untilAsserted(() -> assertThat(as(root, "acl test" + right)).startsWith("2 denied"));
+        await().atMost(SESSION)
+                .untilAsserted(() -> assertThat(as(root, "acl test" + right)).startsWith("2 denied"));
     }
 
     @Test
@@ -270,7 +273,7 @@ final class SecuredClusterIT {
                             "user delete app", "ALL on cluster")
                     .forEach((command, right) -> await().atMost(SESSION).untilAsserted(() -> {
                         StringWriter err = new StringWriter();
-                        io.tidemark.cli.Tidemark.commandLine()
+                        io.tidemark.cli.Tidemark.commandLine(command.split(" ", 2)[0])
                                 .setErr(new PrintWriter(err))
                                 .execute((command + " --dry-run -b " + cluster.bootstrap() + tls(auditor))
                                         .split(" ", -1));
@@ -296,9 +299,12 @@ final class SecuredClusterIT {
                         .getNotAfter()
                         .toInstant()
                         .getEpochSecond();
-                await().until(() -> BrokerMetrics.sum(
-                                broker, "tidemark_tls_certificate_expiry_timestamp_seconds{certificate=\"broker\"")
-                        == expiry);
+                await().atMost(SESSION)
+                        .untilAsserted(() -> assertThat(BrokerMetrics.sum(broker, EXPIRY))
+                                .as(() -> "broker %d, reload failing: %d"
+                                        .formatted(
+                                                broker.id(), BrokerMetrics.sum(broker, "tidemark_tls_reload_failing")))
+                                .isEqualTo(expiry));
                 assertThat(writeToAllPartitions(producer)).succeedsWithin(SESSION);
             }
 
@@ -337,7 +343,7 @@ final class SecuredClusterIT {
             return result.status() + " " + result.out() + result.err();
         }
         StringWriter text = new StringWriter();
-        int exitCode = io.tidemark.cli.Tidemark.commandLine()
+        int exitCode = io.tidemark.cli.Tidemark.commandLine(command.split(" ", 2)[0])
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(command.split(" "));
