@@ -403,7 +403,7 @@ final class ReassignmentIT {
     private static CommandLine.Result inThisProcess(String[] arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = io.tidemark.cli.Tidemark.commandLine()
+        int status = io.tidemark.cli.Tidemark.commandLine(arguments[0])
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);

@@ -134,7 +134,7 @@ final class ZooKeeperAuthenticationIT {
         StringWriter text = new StringWriter();
         String[] words = Stream.concat(Stream.of("zk", verb, "-z", connect), Stream.of(arguments))
                 .toArray(String[]::new);
-        int exitCode = Tidemark.commandLine()
+        int exitCode = Tidemark.commandLine("zk")
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(words);

@@ -264,7 +264,7 @@ final class BrokerCommandsIT {
                 .collect(Collectors.joining(",", "--bootstrap=", "")));
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = io.tidemark.cli.Tidemark.commandLine()
+        int status = io.tidemark.cli.Tidemark.commandLine(all.get(0))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(all.toArray(String[]::new));
