@@ -18,9 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Every flipped bit and every cut of the files beside the segments, and of the epochs in batch headers, while the broker is down:
@@ -70,26 +73,43 @@ final class AnyFileDamageTest {
         assertThat(answers(rig.log())).isEqualTo(rightAnswers);
     }
 
+    /** The short form of the next four. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                SegmentFiles.INDEX_SUFFIX,
+                SegmentFiles.TIME_INDEX_SUFFIX,
+                LeaderEpochCheckpoint.FILE_NAME,
+                PartitionMetadataFile.FILE_NAME
+            })
+    void shouldNotBeMisledByEverySeventhBitOrAnyCut(String suffix) throws Exception {
+        damageEachFile(suffix, 7);
+    }
+
     // Fails if: SegmentReader.read takes an entry that points behind the file for the end of the segment
     @Test
+    @Tag("slow")
     void shouldNotBeMisledByAnOffsetIndex() throws Exception {
         damageEachFile(SegmentFiles.INDEX_SUFFIX);
     }
 
     // Fails if: StoredIndexCheck.isRight does not look at the last batches
     @Test
+    @Tag("slow")
     void shouldNotBeMisledByATimeIndex() throws Exception {
         damageEachFile(SegmentFiles.TIME_INDEX_SUFFIX);
     }
 
     // Fails if: LeaderEpochCheckpoint.parse does not compare the checksum
     @Test
+    @Tag("slow")
     void shouldNotBeMisledByTheEpochFile() throws Exception {
         damageEachFile(LeaderEpochCheckpoint.FILE_NAME);
     }
 
     // Fails if: PartitionDirectories.sortPartition leaves the stamp
     @Test
+    @Tag("slow")
     void shouldNotBeMisledByThePartitionsMetadata() throws Exception {
         damageEachFile(PartitionMetadataFile.FILE_NAME);
     }
@@ -98,15 +118,19 @@ final class AnyFileDamageTest {
     @Test
     void shouldNotBeMisledByTheEpochOfABatch() throws Exception {
         for (String name : undamaged.filesWith(SegmentFiles.LOG_SUFFIX)) {
-            flipEachBit(name, at -> at % BATCH_BYTES >= EPOCH_AT && at % BATCH_BYTES < EPOCH_AT + Integer.BYTES);
+            flipBits(name, 1, at -> at % BATCH_BYTES >= EPOCH_AT && at % BATCH_BYTES < EPOCH_AT + Integer.BYTES);
         }
     }
 
     private void damageEachFile(String suffix) throws Exception {
+        damageEachFile(suffix, 1);
+    }
+
+    private void damageEachFile(String suffix, int bitStride) throws Exception {
         List<String> names = undamaged.filesWith(suffix);
         assertThat(names).isNotEmpty();
         for (String name : names) {
-            flipEachBit(name, at -> true);
+            flipBits(name, bitStride, at -> true);
             for (long size = sizeOf(name) - 1; size >= 0; size--) {
                 long left = size;
                 check("a cut to " + left, name, (rig, file) -> {
@@ -118,8 +142,8 @@ final class AnyFileDamageTest {
         }
     }
 
-    private void flipEachBit(String name, IntPredicate bytes) throws IOException {
-        for (int bit = (int) sizeOf(name) * Byte.SIZE - 1; bit >= 0; bit--) {
+    private void flipBits(String name, int stride, IntPredicate bytes) throws IOException {
+        for (int bit = (int) sizeOf(name) * Byte.SIZE - 1; bit >= 0; bit -= stride) {
             int at = bit / Byte.SIZE;
             int mask = 1 << (bit % Byte.SIZE);
             if (bytes.test(at)) {

@@ -60,10 +60,10 @@ final class FaultSweep {
         this.ending = ending;
     }
 
-    /** Sweeps; answers what went wrong. */
-    List<String> run() {
+    /** Sweeps the operations from {@code first} on, {@code stride} apart; answers what went wrong. */
+    List<String> run(int first, int stride) {
         boolean isLeft = true;
-        for (long call = 1; isLeft; call++) {
+        for (long call = first; isLeft; call += stride) {
             FaultPlan plan = plan(call);
             isLeft = runWith(plan, call);
         }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,12 +20,13 @@ import org.junit.jupiter.api.Timeout;
 final class FaultSweepTest {
     private static final Duration PATIENCE = Duration.ofSeconds(280);
     private static final int SHOWN = 12;
+    private static final int ENDINGS_IN_TURN = SweptLog.Ending.values().length;
 
     // S13, S15, S46, S50, KAFKA-10778. Fails if: LogTruncator.find throws without fencing the log.
     @Test
     @Timeout(300)
     void shouldFenceOrTolerateWhicheverOperationFails() {
-        Set<String> tolerated = sweep(Effect.FAIL);
+        Set<String> tolerated = sweep(Effect.FAIL, ENDINGS_IN_TURN);
         // A list that names what never happens would hide what does.
         assertThat(tolerated)
                 .containsExactlyInAnyOrderElementsOf(
@@ -35,10 +37,20 @@ final class FaultSweepTest {
     @Test
     @Timeout(300)
     void shouldFenceOrTolerateWhicheverReadOrAppendComesShort() {
-        sweep(Effect.SHORT);
+        sweep(Effect.SHORT, ENDINGS_IN_TURN);
     }
 
-    private static Set<String> sweep(Effect effect) {
+    @Test
+    @Tag("slow")
+    @Timeout(600)
+    void shouldComeBackFromEachFaultAfterBothAKillAndAPowerLoss() {
+        sweep(Effect.FAIL, 1);
+        sweep(Effect.SHORT, 1);
+    }
+
+    /** @param stride with 1, every ending follows each fault; otherwise the endings take turns */
+    private static Set<String> sweep(Effect effect, int stride) {
+        List<SweptLog.Ending> endings = List.of(SweptLog.Ending.values());
         List<String> wrong = new ArrayList<>();
         Set<String> tolerated = new TreeSet<>();
         AtomicReference<FaultSweep> current = new AtomicReference<>();
@@ -46,10 +58,10 @@ final class FaultSweepTest {
                 PATIENCE,
                 () -> {
                     for (Scenario scenario : FaultScenarios.ALL) {
-                        for (SweptLog.Ending ending : SweptLog.Ending.values()) {
+                        for (SweptLog.Ending ending : endings) {
                             FaultSweep sweep = new FaultSweep(scenario, effect, ending);
                             current.set(sweep);
-                            wrong.addAll(sweep.run());
+                            wrong.addAll(sweep.run(1 + endings.indexOf(ending) % stride, stride));
                             tolerated.addAll(sweep.tolerated());
                             System.out.printf(
                                     "%s, %s, %s: %d operations%n", scenario.name(), effect, ending, sweep.runs());

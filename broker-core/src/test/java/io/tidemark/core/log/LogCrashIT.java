@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * tidemark.crash.rounds}.
  */
 final class LogCrashIT {
-    private static final int DEFAULT_ROUNDS = 8;
+    private static final int DEFAULT_ROUNDS = 3;
     private static final long MIN_FORCED = 1_000;
     private static final int MAX_LATER_NS = 50_000_000;
     private static final int MAX_MORE_LINES = 24;

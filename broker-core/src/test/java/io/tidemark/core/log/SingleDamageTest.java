@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,8 +65,18 @@ final class SingleDamageTest {
         this.undamaged = stopped();
     }
 
+    @Test
+    void shouldHealOneFlippedBitOfEachByte() throws IOException {
+        for (int position = 0; position < SEGMENT_BYTES; position++) {
+            int at = position;
+            int bit = at % Byte.SIZE;
+            inEachSegment("bit " + bit + " of byte " + at, (rig, file) -> rig.disk.corrupt(file, at, 1 << bit));
+        }
+    }
+
     // Fails if: LogRecovery.faultOf believes a gap above the bound
     @Test
+    @Tag("slow")
     void shouldHealAFlippedBitOfAnyHeader() throws IOException {
         for (int position = 0; position < SEGMENT_BYTES; position++) {
             int at = position;

@@ -13,6 +13,7 @@ import io.tidemark.model.Principal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,8 +95,18 @@ final class TopicPlanTest {
     }
 
     @Test
+    void shouldPlanWithAThousandAcls() {
+        planOneMoreAcl(1_000);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldPlanWithAsManyAclsAsAClusterHolds() {
-        List<Acl> acls = IntStream.range(0, AclChange.MAX_ACLS)
+        planOneMoreAcl(AclChange.MAX_ACLS);
+    }
+
+    private void planOneMoreAcl(int count) {
+        List<Acl> acls = IntStream.range(0, count)
                 .mapToObj(i -> new Acl(
                         Acl.Permission.ALLOW,
                         "CN=app" + i + ",OU=Payments,O=Shop,C=DE",

@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,21 +132,31 @@ final class WatchedSetTest {
     }
 
     @Test
+    void shouldTake5000AtOnceAndRewriteLittleForASmallChange() {
+        takeAtOnceAndChangeLittle(5_000);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldTake50000AtOnceAndRewriteLittleForASmallChange() {
-        List<Acl> all = acls("t", 50_000);
+        takeAtOnceAndChangeLittle(50_000);
+    }
+
+    private void takeAtOnceAndChangeLittle(int count) {
+        List<Acl> all = acls("t", count);
         assertThat(one.alter(all, NONE)).isEqualTo(ErrorCode.NONE);
         assertThat(two.known).isEqualTo(all);
         Map<String, String> before = chunks();
         // A broker that read these again would find them damaged.
         before.keySet().forEach(path -> write(path, "{"));
 
-        assertThat(one.alter(acls("new", 1), List.of(all.get(20_000)))).isEqualTo(ErrorCode.NONE);
+        assertThat(one.alter(acls("new", 1), List.of(all.get(count * 2 / 5)))).isEqualTo(ErrorCode.NONE);
 
         Map<String, String> written = chunks();
         written.keySet().removeAll(before.keySet());
         assertThat(root().length() + String.join("", written.values()).length()).isLessThan(70_000);
-        assertThat(two.sizesSeen).containsExactly(0, 0, 50_000, 50_000);
-        assertThat(two.known.contains(all.get(20_000))).isFalse();
+        assertThat(two.sizesSeen).containsExactly(0, 0, count, count);
+        assertThat(two.known.contains(all.get(count * 2 / 5))).isFalse();
         assertNoLeftovers();
     }
 

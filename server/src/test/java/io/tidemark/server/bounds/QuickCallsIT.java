@@ -38,7 +38,22 @@ final class QuickCallsIT {
     @TempDir
     private Path directory;
 
+    /** Counts the timers only: the bound on the heap needs the calls of the longer forms. */
     @Test
+    void shouldHaveNoMoreTimersAfterSomeThousandCalls() throws Exception {
+        try (OneBroker broker = new OneBroker(directory)) {
+            await().atMost(Duration.ofSeconds(30)).until(broker::isReady);
+            makeCalls(broker, AT_ONCE);
+            long before = timers();
+
+            makeCalls(broker, 3_000);
+
+            assertThat(timers()).isLessThan(before + TIMERS_TOLERANCE);
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void shouldKeepNoTimersOfCallsThatAreDone() throws Exception {
         call(50_000);
     }

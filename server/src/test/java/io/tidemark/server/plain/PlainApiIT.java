@@ -32,6 +32,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -396,24 +397,34 @@ final class PlainApiIT {
     }
 
     @Test
+    void shouldHoldOnlyASliceOfLargerRecordsForAReaderThatStalls() throws Exception {
+        stallAndResume("stalled-large", 4_000, 10_000);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldHoldOnlyASliceForAReaderThatStalls() throws Exception {
+        stallAndResume("stalled", 40_000, 1_000);
+    }
+
+    private void stallAndResume(String topic, int records, int valueBytes) throws Exception {
         // small: the large form is a system test's
-        broker.createTopic("stalled", 1, Map.of());
-        fill("stalled", 40_000, 1_000);
-        Reader reader = Reader.subscribe(streams(), earliest("stalled"), Reader.Pace.STALLED);
+        broker.createTopic(topic, 1, Map.of());
+        fill(topic, records, valueBytes);
+        Reader reader = Reader.subscribe(streams(), earliest(topic), Reader.Pace.STALLED);
         reader.halfClose();
 
         // when others go on
         for (int i = 0; i < 20; i++) {
-            calls().publish(record("stalled", "more").build());
+            calls().publish(record(topic, "more").build());
         }
         assertThat(reader.received).isEmpty();
         reader.resume();
 
         // then
-        await().atMost(Duration.ofSeconds(60)).until(() -> reader.records().size() == 40_020);
+        await().atMost(Duration.ofSeconds(60)).until(() -> reader.records().size() == records + 20);
         assertThat(reader.offsets())
-                .isEqualTo(LongStream.range(0, 40_020).boxed().toList());
+                .isEqualTo(LongStream.range(0, records + 20L).boxed().toList());
         reader.cancel();
     }
 

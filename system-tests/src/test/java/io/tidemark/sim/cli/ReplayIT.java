@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,9 +23,19 @@ final class ReplayIT {
     // Fails if: a run depends on hash codes of objects, or on the default locale
     @Test
     void shouldReplayTheSameBytesOnTwoJvms() throws IOException, InterruptedException, URISyntaxException {
+        compareWith("-XX:TieredStopAtLevel=1");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReplayTheSameBytesInTheInterpreter() throws IOException, InterruptedException, URISyntaxException {
+        compareWith("-Xint");
+    }
+
+    private void compareWith(String compiler) throws IOException, InterruptedException, URISyntaxException {
         // when
         Path one = replay("one", "-XX:+UseSerialGC", "-Duser.language=en");
-        Path other = replay("other", "-XX:hashCode=2", "-Duser.language=ar", "-Xint");
+        Path other = replay("other", "-XX:hashCode=2", "-Duser.language=ar", compiler);
 
         // then
         assertThat(Files.readAllBytes(other)).isEqualTo(Files.readAllBytes(one)).hasSizeGreaterThan(ENOUGH_BYTES);

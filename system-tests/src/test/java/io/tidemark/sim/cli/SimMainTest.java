@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -174,6 +175,7 @@ final class SimMainTest {
 
     // Fails if: ScenarioCommand.playAll() ends with 0 whatever came of it
     @Test
+    @Tag("slow")
     void shouldTellOfAllScenariosWhetherTheyAreAsTheySay(@TempDir Path directory) throws IOException {
         // given
         String head = "scenario a\nrule EPOCH_WALK violates InSyncHolds\nbrokers 1\nstart 1\n";

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ final class AbsenceRunTest {
 
     // I27. Fails if: the named check is removed; FaultMix draws no absences
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "TOMBSTONE_OUTLIVES_ABSENT_REPLICA, DeletedStays, 6",
         "OUTDATED_COPY_RESTARTS, DeletedStays, 33",

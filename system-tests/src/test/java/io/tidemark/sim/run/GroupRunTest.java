@@ -12,6 +12,7 @@ import io.tidemark.sim.plan.FaultMix;
 import io.tidemark.sim.plan.Mix;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,8 +31,18 @@ final class GroupRunTest {
             0,
             0);
 
+    @Test
+    void shouldViolateNothingInTheFirstSeeds() {
+        for (long seed = 1; seed <= 6; seed++) {
+            assertThat(run(seed, GROUPS, Trace.OFF).violated())
+                    .as("./tidemark-sim replay %d --groups-one-in 1", seed)
+                    .isEmpty();
+        }
+    }
+
     // Fails if: ShardWriter.awaited() returns null; GroupMix.over() adds no members
     @Test
+    @Tag("slow")
     void shouldViolateNothingAndShowAllThatIsCounted() {
         RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1))
                 .run(Seeds.from(1, 39), seed -> run(seed, GROUPS, Trace.OFF), result -> {});

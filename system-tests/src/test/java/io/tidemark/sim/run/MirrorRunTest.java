@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,8 +24,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MirrorRunTest {
     private static final Mix MIRRORED = Mix.ORDINARY.withMirroredOneIn(1);
 
+    @Test
+    void shouldViolateNothingInTheFirstSeeds() {
+        for (long seed = 1; seed <= 6; seed++) {
+            assertThat(run(seed, MIRRORED, Trace.OFF).violated())
+                    .as("./tidemark-sim replay %d --mirrored-one-in 1", seed)
+                    .isEmpty();
+        }
+    }
+
     // Fails if: MirrorMix draws no cut-over; the model of Kafka compacts nothing
     @Test
+    @Tag("slow")
     void shouldViolateNothingAndShowAllThatIsCounted() {
         Set<MirrorCoverage> missing = EnumSet.allOf(MirrorCoverage.class);
 

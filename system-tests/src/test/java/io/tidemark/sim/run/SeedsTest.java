@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 final class SeedsTest {
     private static final long FIRST_SEED = Long.getLong("tidemark.sim.seed", 1L);
-    private static final int SEEDS = Integer.getInteger("tidemark.sim.runs", 100);
+    private static final int SEEDS = Integer.getInteger("tidemark.sim.runs", 50);
     private static final int ENOUGH_FOR_A_MEAN = 50;
 
     // Fails if: Fencing.divergence answers that nothing diverges

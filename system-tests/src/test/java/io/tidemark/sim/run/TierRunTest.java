@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,8 +25,18 @@ final class TierRunTest {
     private static final Mix TIERED =
             Mix.ORDINARY.withTieredOneIn(1).withMirroredOneIn(0).withQueuesOneIn(0);
 
+    @Test
+    void shouldViolateNothingInTheFirstSeeds() {
+        for (long seed = 1; seed <= 6; seed++) {
+            assertThat(run(seed, TIERED, Trace.OFF).violated())
+                    .as("./tidemark-sim replay %d --tiered-one-in 1 --mirrored-one-in 0 --queues-one-in 0", seed)
+                    .isEmpty();
+        }
+    }
+
     // Fails if: TierMix draws no trims; TierSetup sets no local retention
     @Test
+    @Tag("slow")
     void shouldViolateNothingAndShowAllThatIsCounted() {
         Set<TierCoverage> missing = EnumSet.allOf(TierCoverage.class);
 
@@ -72,6 +83,7 @@ final class TierRunTest {
     // R5, R8, R10: a bucket that is lost or out of reach.
     // Fails if: the named check is removed
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "ABSENT_IS_NOT_DELETED, LogStartIsTrue, 44",
         "START_IS_RECORDED_FIRST, LogStartIsTrue, 8",
@@ -89,6 +101,7 @@ final class TierRunTest {
     // R2, R5, R8, R10. Only the plans are run that have what the fault needs.
     // Fails if: the named check is removed
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "PARTS_ARE_RECORDED_FIRST, HeadCoversEvicted, tiering, 1",
         "LOSS_STOPS_EVICTION, HeadCoversEvicted, lose-objects, 26",

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,8 +31,18 @@ final class TransactionRunTest {
             .withMirroredOneIn(0)
             .withQueuesOneIn(0);
 
+    @Test
+    void shouldViolateNothingInTheFirstSeeds() {
+        for (long seed = 1; seed <= 6; seed++) {
+            assertThat(run(seed, TRANSACTIONS, Trace.OFF).violated())
+                    .as("./tidemark-sim replay %d --transactions-one-in 1 --queues-one-in 0", seed)
+                    .isEmpty();
+        }
+    }
+
     // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
     @Test
+    @Tag("slow")
     void shouldViolateNothingAndShowAllThatIsCounted() {
         RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1))
                 .run(Seeds.from(1, 40), seed -> run(seed, TRANSACTIONS, Trace.OFF), result -> {});

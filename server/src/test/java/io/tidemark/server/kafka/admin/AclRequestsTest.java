@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,9 +119,19 @@ final class AclRequestsTest {
     }
 
     @Test
+    void shouldCreateListAndDeleteAThousandAclsEachByItsOwnFilter() {
+        createListAndDelete(1_000);
+    }
+
+    @Test
+    @Tag("slow")
     @Timeout(60)
     void shouldCreateListAndDeleteAsManyAclsAsAClusterHoldsEachByItsOwnFilter() {
-        List<Creation> bindings = IntStream.range(0, AclChange.MAX_ACLS)
+        createListAndDelete(AclChange.MAX_ACLS);
+    }
+
+    private void createListAndDelete(int count) {
+        List<Creation> bindings = IntStream.range(0, count)
                 .mapToObj(i -> new Creation(2, "t" + i % 200, 3, "User:u" + i / 200, "*", 3, 3))
                 .toList();
         List<Filter> filters = bindings.stream()
