@@ -40,6 +40,8 @@ final class KafkaChannelHandler extends ChannelInboundHandlerAdapter {
         security.tls().ifPresent(tls -> {
             SslHandler handler = new SslHandler(tls.newEngine(channel.alloc()));
             handler.setCloseNotifyFlushTimeoutMillis(TLS_CLOSE_MS);
+            // Encrypts each write into one buffer, and not each record. ChannelTransport joins and bounds the writes.
+            handler.setWrapDataSize(0);
             channel.pipeline().addLast(handler);
         });
         channel.pipeline().addLast(new KafkaChannelHandler(channel, context, security));
