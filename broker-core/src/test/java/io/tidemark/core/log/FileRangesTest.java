@@ -11,6 +11,7 @@ import io.tidemark.core.buffer.internal.BatchSummary;
 import io.tidemark.core.buffer.internal.FileRange;
 import io.tidemark.core.buffer.internal.FileRanges;
 import io.tidemark.core.buffer.internal.TransferTimer;
+import io.tidemark.core.config.CleanupPolicy;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.DiskFiles;
 import io.tidemark.core.log.ReadRequest.Minimum;
@@ -208,6 +209,18 @@ final class FileRangesTest {
         assertThat(pool.leasedBytes()).isBetween(1L << 20, 2L << 20);
         scheduler.advance(FileRange.MAX_CHECK_AGE);
         assertThat(range.isCheckExpired()).isTrue();
+    }
+
+    @Test
+    void shouldReadALargeRangeWithAGapOnlyOnce() throws IOException {
+        log.reconfigure(CONFIG.with(CONFIG.compaction().withPolicy(CleanupPolicy.COMPACT)));
+        log.becomeFollower(1);
+        for (int i = 0; i <= SEGMENT_BATCHES; i++) {
+            log.appendAsFollower(Batches.at(i < 50 ? i : i + 1, 1, Batches.ofSize(BATCH_BYTES)), 1);
+        }
+
+        assertThat(deliver(range(0, 90))).isEqualTo(copy(0, 90));
+        assertThat(pool.leasedBytes()).as("the block of a walk").isZero();
     }
 
     /** Batch 20 lies across the end of the first block. */

@@ -28,7 +28,9 @@ record CheckedWalk(FileHandle file, SegmentRequest request, BatchCheck check) {
             boolean isFound = hint.position() >= request.checks().fromPosition()
                     && lead.next()
                     && HeaderWalk.isIndexed(lead, base, hint)
-                    && moveToTarget(lead);
+                    && moveToTarget(lead)
+                    && lead.lastOffset() < request.boundOffset()
+                    && lead.header().sizeBytes() <= request.maxBytes();
             ByteBuffer window = isFound ? lease.reserve(WINDOW_BYTES, lead.position()) : null;
             return window == null ? null : walk(lead.position(), lead.header().baseOffset(), window);
         } catch (InvalidBatchException e) {

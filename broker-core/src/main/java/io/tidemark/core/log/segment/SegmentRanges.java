@@ -68,6 +68,10 @@ public final class SegmentRanges {
         if (expected == null || !lease.ranges().isAllowed() || request.maxBytes() <= CheckedWalk.WINDOW_BYTES) {
             return null;
         }
+        if (!expected.isGapless()) {
+            // The walk would give up at the first gap, and everything before it would be read again.
+            return null;
+        }
         OffsetIndex.Hint hint = indexes.lookup(request.offset());
         if (hint == null || request.availableBytes() - hint.position() <= CheckedWalk.WINDOW_BYTES) {
             return null;
