@@ -16,6 +16,9 @@ final class BatchesSplitter {
 
     private static final int MAX_LENGTH_BYTES = 5;
 
+    /** An empty partition grows most in the copy: from two bytes to six. */
+    private static final long MAX_GROWTH = 3;
+
     private final ByteBuffer message;
     private final CodedInputStream input;
     private final List<ByteBuffer> batches = new ArrayList<>(1);
@@ -109,11 +112,11 @@ final class BatchesSplitter {
         rest.put(rest.position(), message, from, length).position(rest.position() + length);
     }
 
-    /** Doubles the buffer, but adds no more than the message has left. */
+    /** Doubles the buffer, but adds no more than the rest of the message can need. */
     private void makeRoom(int bytes) {
         if (rest.remaining() < bytes) {
             int needed = rest.position() + bytes;
-            int spare = Math.min(needed, message.limit() - position());
+            int spare = (int) Math.min(needed, MAX_GROWTH * (message.limit() - position()));
             rest = ByteBuffer.allocate(needed + spare).put(rest.flip());
         }
     }

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +86,21 @@ final class BatchesMarshallerTest {
         BatchesSplitter.split(message, ProduceRequest.PARTITIONS_FIELD_NUMBER, PartitionProduce.BATCHES_FIELD_NUMBER);
 
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1_000 * 150);
+    }
+
+    @Test
+    void shouldNotReallocateOftenForEmptyPartitions() throws IOException {
+        int partitions = 100_000;
+        ProduceRequest request = ProduceRequest.newBuilder()
+                .addAllPartitions(Collections.nCopies(partitions, PartitionProduce.getDefaultInstance()))
+                .build();
+        ByteBuffer message = ByteBuffer.wrap(request.toByteArray());
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        BatchesSplitter.split(message, ProduceRequest.PARTITIONS_FIELD_NUMBER, PartitionProduce.BATCHES_FIELD_NUMBER);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(partitions * 150L);
     }
 
     @Test
