@@ -4,6 +4,7 @@ import io.tidemark.runtime.Randomness;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The 128-bit identity of a topic: a topic that is deleted and created again under its old name has a new one. */
 public record TopicId(long high, long low) implements Comparable<TopicId> {
@@ -42,6 +43,18 @@ public record TopicId(long high, long low) implements Comparable<TopicId> {
     public int compareTo(TopicId other) {
         int byHigh = Long.compareUnsigned(high, other.high);
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
+    }
+
+    // Written out, because the generated methods use method handles, which are slow unless fully inlined.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicId that && high == that.high && low == that.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(high) + Long.hashCode(low);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tidemark.replication.fetch;
 
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition's part of a follower's fetch.
@@ -95,5 +96,26 @@ public record FetchEntry(
      */
     public boolean wantsRecords() {
         return maxBytes != NO_RECORDS;
+    }
+
+    // Written out, because the generated methods use method handles, which are slow unless fully inlined.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FetchEntry that
+                && topicId.equals(that.topicId)
+                && partition.equals(that.partition)
+                && currentLeaderEpoch == that.currentLeaderEpoch
+                && fetchOffset == that.fetchOffset
+                && lastFetchedEpoch == that.lastFetchedEpoch
+                && followerLogStart == that.followerLogStart
+                && maxBytes == that.maxBytes
+                && flushedOffset == that.flushedOffset
+                && hasReaders == that.hasReaders;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * partition.hashCode() + Long.hashCode(fetchOffset);
     }
 }

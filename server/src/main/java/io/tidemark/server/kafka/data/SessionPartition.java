@@ -4,6 +4,7 @@ import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages.PartitionResult;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** One partition of a fetch session: what the client asked last, and what it was told last. */
 final class SessionPartition {
@@ -31,6 +32,18 @@ final class SessionPartition {
             int order = topic.compareTo(other.topic);
             order = order != 0 ? order : topicId.compareTo(other.topicId);
             return order != 0 ? order : Integer.compare(index, other.index);
+        }
+
+        // Written out, because the generated methods use method handles, which are slow unless fully inlined.
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof WireName that && compareTo(that) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * topic.hashCode() + topicId.hashCode()) + index;
         }
     }
 
