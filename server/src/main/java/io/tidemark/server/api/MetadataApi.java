@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,12 @@ public final class MetadataApi {
                 view.format(),
                 caller.kafkaListener(),
                 id -> id != brokerId && fenced.isFenced(view, id));
+    }
+
+    /** Looks up single topics as {@link #lookUp} does, all in the present state of the cluster. */
+    public Function<TopicId, ClusterMetadata.Topic> topicsById(Caller caller) {
+        ClusterView view = views.get();
+        return id -> byId(caller, view, id);
     }
 
     /** The link that may still create a mirror of that name. Needs CREATE on the topic. */

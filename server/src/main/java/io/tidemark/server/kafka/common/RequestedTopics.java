@@ -7,12 +7,13 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ClusterMetadata;
 import io.tidemark.server.api.MetadataApi;
-import io.tidemark.server.api.TopicSelection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +42,20 @@ public final class RequestedTopics {
 
     /** Resolves all ids in one state of the cluster, so no two have the same name. */
     public static RequestedTopics byId(MetadataApi metadata, Caller caller, Stream<UUID> ids) {
-        Map<UUID, Topic> byId = new HashMap<>();
-        var selection = new TopicSelection.ById(ids.map(TopicId::of).toList());
-        for (ClusterMetadata.Topic found : metadata.lookUp(caller, selection).topics()) {
-            TopicId id = Objects.requireNonNull(found.id());
-            byId.put(id.toUuid(), new Topic(found.name(), id, error(found.error())));
+        return byId(metadata, caller, ids.toList(), Function.identity());
+    }
+
+    /** The same without a stream, whose setup costs more than a produce's few look-ups. */
+    public static <E> RequestedTopics byId(
+            MetadataApi metadata, Caller caller, List<E> entries, Function<E, UUID> idOf) {
+        Function<TopicId, ClusterMetadata.Topic> topics = metadata.topicsById(caller);
+        Map<UUID, Topic> byId = new HashMap<>(2);
+        for (E entry : entries) {
+            UUID id = idOf.apply(entry);
+            if (!byId.containsKey(id)) {
+                ClusterMetadata.Topic found = topics.apply(TopicId.of(id));
+                byId.put(id, new Topic(found.name(), found.id(), error(found.error())));
+            }
         }
         return new RequestedTopics(byId);
     }

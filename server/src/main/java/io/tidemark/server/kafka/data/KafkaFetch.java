@@ -23,7 +23,6 @@ import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ClusterMetadata;
-import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.kafka.Exchange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -96,10 +95,7 @@ final class KafkaFetch {
 
     /** The name is empty if there is an error. */
     private ClusterMetadata.Topic lookUp(Caller caller, TopicId id) {
-        return api.metadata()
-                .lookUp(caller, new TopicSelection.ById(List.of(id)))
-                .topics()
-                .get(0);
+        return api.metadata().topicsById(caller).apply(id);
     }
 
     static int minBytes(FetchMessages.Request request) {

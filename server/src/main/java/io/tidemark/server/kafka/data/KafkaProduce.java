@@ -86,9 +86,7 @@ final class KafkaProduce {
     private RequestedTopics resolve(ProduceMessages.Request request, Exchange<?> exchange) {
         return exchange.version() >= ProduceMessages.FIRST_VERSION_WITH_IDS
                 ? RequestedTopics.byId(
-                        api.metadata(),
-                        exchange.caller(),
-                        request.topicData().stream().map(ProduceMessages.Topic::topicId))
+                        api.metadata(), exchange.caller(), request.topicData(), ProduceMessages.Topic::topicId)
                 : RequestedTopics.BY_NAME;
     }
 
