@@ -64,7 +64,6 @@ final class StateLoader {
     private int open;
     private int maxTopics = Integer.MAX_VALUE;
     private int partitionsLeft = Integer.MAX_VALUE;
-    private boolean isSample;
 
     /** What was found. */
     sealed interface Loaded {
@@ -109,10 +108,13 @@ final class StateLoader {
      * might name the rest, and must never be acted on.
      */
     void startSample(int topicCount, int partitionCount) {
-        isSample = true;
         maxTopics = topicCount;
         partitionsLeft = partitionCount;
         start();
+    }
+
+    private boolean isSample() {
+        return maxTopics < Integer.MAX_VALUE;
     }
 
     void start() {
@@ -420,7 +422,7 @@ final class StateLoader {
                         .withPendingDeletions(pendingDeletions)
                         .withPurges(purges)
                         .withLinks(unreadable.withStandIns(links))
-                        .withReassignments(isSample ? List.of() : unreadable.usable(reassignments)),
+                        .withReassignments(isSample() ? List.of() : unreadable.usable(reassignments)),
                 carried,
                 unreadable,
                 rollback);
