@@ -3,9 +3,11 @@ package io.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.broker.Push;
+import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterSettings;
 import io.tidemark.coordination.cluster.ClusterState;
+import io.tidemark.coordination.cluster.IsrProposal;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
@@ -23,10 +25,13 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -102,10 +107,35 @@ final class ControllerScaleTest {
         assertThat(failover.roundTrips()).isLessThan(15);
         assertThat(failover.requests()).isLessThan(partitions + 2 * topics + 30);
 
+        Cost proposals = proposeForOneTopic(second);
+        assertThat(proposals.roundTrips()).isLessThan(3);
+        assertThat(proposals.requests()).isLessThan(10);
+
         tree.delete(brokers, ZkPaths.broker(1), ZkSession.ANY_VERSION);
         Cost loss = measure("loss of a broker", second, state -> isLedWithout(1, state));
         assertThat(loss.roundTrips()).isLessThan(6);
         assertThat(loss.requests()).isLessThan(partitions / 400 + 10);
+    }
+
+    /** Each leader proposes the set that it has, which costs a write like any other. */
+    private Cost proposeForOneTopic(ControllerLoop controller) {
+        ClusterState before = controller.state().orElseThrow();
+        List<Answer> answers = new ArrayList<>();
+        before.topics().values().iterator().next().partitions().values().forEach(each -> {
+            PartitionState state = each.state();
+            List<IsrProposal.ProposedMember> members = state.isrIds().stream()
+                    .map(id -> new IsrProposal.ProposedMember(id, -1))
+                    .toList();
+            IsrProposal proposal = new IsrProposal(
+                    state.topicId(), state.partition(), state.leaderEpoch(), state.partitionEpoch(), members);
+            long epoch = Objects.requireNonNull(before.reachable().get(state.leader()))
+                    .brokerEpoch();
+            controller.request(
+                    token -> new ClusterEvent.IsrProposed(token, state.leader(), epoch, proposal), answers::add);
+        });
+        Cost cost = measure(PER_TOPIC + " proposals", controller, state -> answers.size() == PER_TOPIC);
+        assertThat(answers).hasOnlyElementsOfType(Answer.IsrState.class);
+        return cost;
     }
 
     private static boolean isLedWithout(int broker, ClusterState state) {

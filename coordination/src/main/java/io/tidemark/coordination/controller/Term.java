@@ -39,7 +39,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
     private final ControllerPorts ports;
     private final Mandate mandate;
     private final ClusterMachine machine;
-    private final StateStore store;
+    private final WriteQueue writes;
     private final Pushes pushes;
     private final CommandRunner runner;
     private final Runnable onOver;
@@ -86,7 +86,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         this.onNotice = office.onNotice();
         this.electing = office.electing();
         this.onPurges = office.onPurges();
-        this.store = store;
+        this.writes = new WriteQueue(store::commit);
         this.decided = loaded;
         this.committed = loaded;
         this.updates = new SharedUpdates(loaded, ports.brokerId());
@@ -122,7 +122,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         decided = decision.next();
         Pending entry = new Pending(decision);
         pending.add(entry);
-        store.commit(decision.writes(), outcome -> {
+        Consumer<StateStore.Outcome> onOutcome = outcome -> {
             if (outcome == StateStore.Outcome.COMMITTED) {
                 entry.committed = true;
                 onCommitted.run();
@@ -136,7 +136,12 @@ final class Term implements UpdateSource, Pushes.Outcome {
                         mandate.controllerEpoch());
                 onOver.run();
             }
-        });
+        };
+        if (event instanceof ClusterEvent.IsrProposed) {
+            writes.commitBatched(decision.writes(), onOutcome);
+        } else {
+            writes.commit(decision.writes(), onOutcome);
+        }
     }
 
     private long monotonicMs() {
@@ -160,6 +165,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
     /** Ends the term: stops timers and pushes, and fails pending requests with NOT_CONTROLLER. */
     void end() {
         over = true;
+        writes.clear();
         pushes.close();
         timers.values().forEach(Cancellable::cancel);
         timers.clear();
