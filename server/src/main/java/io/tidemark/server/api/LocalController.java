@@ -20,6 +20,8 @@ import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
 import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
 import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
+import io.tidemark.wire.internal.v1.ProposeIsrsRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrsResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
 import io.tidemark.wire.internal.v1.ReportMirrorsRequest;
@@ -27,6 +29,7 @@ import io.tidemark.wire.internal.v1.ReportMirrorsResponse;
 import io.tidemark.wire.internal.v1.ReportTiersRequest;
 import io.tidemark.wire.internal.v1.ReportTiersResponse;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -61,6 +64,35 @@ public final class LocalController {
         controller.request(
                 token -> new ClusterEvent.IsrProposed(token, request.getBrokerId(), request.getBrokerEpoch(), proposal),
                 result -> answer.accept(ControllerMapper.isrDecided(result)));
+    }
+
+    /** Answers when the last proposal is decided. */
+    public void proposeIsrs(ProposeIsrsRequest request, Consumer<ProposeIsrsResponse> answer) {
+        ProposeIsrResponse[] results = new ProposeIsrResponse[request.getProposalsCount()];
+        AtomicInteger open = new AtomicInteger(results.length);
+        if (results.length == 0) {
+            answer.accept(ProposeIsrsResponse.getDefaultInstance());
+        }
+        for (int i = 0; i < results.length; i++) {
+            int index = i;
+            proposeAs(request.getBrokerId(), request.getProposals(index), result -> {
+                results[index] = result;
+                if (open.decrementAndGet() == 0) {
+                    answer.accept(ProposeIsrsResponse.newBuilder()
+                            .addAllResults(List.of(results))
+                            .build());
+                }
+            });
+        }
+    }
+
+    /** The listener has only checked that the caller may speak for {@code senderId}. */
+    private void proposeAs(int senderId, ProposeIsrRequest request, Consumer<ProposeIsrResponse> answer) {
+        if (request.getBrokerId() == senderId) {
+            proposeIsr(request, answer);
+        } else {
+            answer.accept(ControllerMapper.isrRefused(ErrorCode.INVALID_REQUEST));
+        }
     }
 
     public void reportDamage(ReportDamageRequest request, Consumer<ReportDamageResponse> answer) {

@@ -14,6 +14,7 @@ import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
 import io.tidemark.wire.internal.v1.ControllerServiceGrpc;
 import io.tidemark.wire.internal.v1.LeaderServiceGrpc;
 import io.tidemark.wire.internal.v1.ProposeIsrRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrsRequest;
 import io.tidemark.wire.internal.v1.PushRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
@@ -103,6 +104,7 @@ final class AccessRules implements ServerInterceptor {
         all.sender(ReplicaFetchServiceGrpc.getReplicaFetchMethod(), ReplicaFetchRequest::getFollowerId);
         all.sender(BrokerCommandServiceGrpc.getPushMethod(), PushRequest::getControllerId);
         all.sender(ControllerServiceGrpc.getProposeIsrMethod(), ProposeIsrRequest::getBrokerId);
+        all.sender(ControllerServiceGrpc.getProposeIsrsMethod(), ProposeIsrsRequest::getBrokerId);
         all.sender(ControllerServiceGrpc.getReportDamageMethod(), ReportDamageRequest::getBrokerId);
         all.sender(ControllerServiceGrpc.getReportMirrorsMethod(), ReportMirrorsRequest::getBrokerId);
         all.sender(ControllerServiceGrpc.getReportTiersMethod(), ReportTiersRequest::getBrokerId);

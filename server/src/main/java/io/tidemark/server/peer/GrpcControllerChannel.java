@@ -1,6 +1,7 @@
 package io.tidemark.server.peer;
 
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tidemark.coordination.broker.ControllerChannel;
@@ -33,6 +34,8 @@ import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
 import io.tidemark.wire.internal.v1.ControllerServiceGrpc;
 import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
+import io.tidemark.wire.internal.v1.ProposeIsrsRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrsResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
 import io.tidemark.wire.internal.v1.ReportTiersRequest;
@@ -61,6 +64,9 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
     private final Scheduler scheduler;
     private volatile @Nullable Target target;
 
+    /** Replaced with the controller: no proposal may wait for a call to the old one, which may be silent. */
+    private volatile CallBatches<Proposal> proposals = new CallBatches<>(this::sendProposals);
+
     /**
      * This broker as the controller knows it.
      *
@@ -69,6 +75,8 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
     public record Self(int brokerId, LongSupplier brokerEpoch) {}
 
     private record Target(int brokerId, Endpoint peer) {}
+
+    private record Proposal(ProposeIsrRequest request, Consumer<Forwarded<ProposeIsrResponse>> answer) {}
 
     /** @param unimplemented the result, given the reason, if the controller does not know the method */
     private record Route<Q, A>(
@@ -96,21 +104,75 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
     /** The controller is reached there from now on. */
     public void controllerIs(int brokerId, Endpoint peer) {
         target = new Target(brokerId, peer);
+        proposals = new CallBatches<>(this::sendProposals);
     }
 
     /** No controller is known. */
     public void noController() {
         target = null;
+        proposals = new CallBatches<>(this::sendProposals);
     }
 
     @Override
     public void propose(IsrProposal proposal, Consumer<IsrChannel.Answer> answer) {
-        Route<ProposeIsrRequest, ProposeIsrResponse> route =
-                new Route<>(ControllerServiceGrpc.getProposeIsrMethod(), local::proposeIsr);
         ProposeIsrRequest request =
                 ControllerMapper.toWire(self.brokerId(), self.brokerEpoch().getAsLong(), proposal);
         Function<ProposeIsrResponse, IsrChannel.Answer> parse = wire -> ControllerMapper.fromWire(proposal, wire);
-        call(route, request, timeouts.controller(), orElse(answer, parse, IsrChannel.Answer.Failed::new));
+        Proposal queued = new Proposal(request, orElse(answer, parse, IsrChannel.Answer.Failed::new));
+        // In the context of a follower's fetch, gRPC would cancel the call when that stream ends.
+        Context.ROOT.run(() -> proposals.add(queued));
+    }
+
+    private void sendProposals(List<Proposal> batch, Runnable onEnded) {
+        if (batch.size() == 1) {
+            sendAlone(batch.get(0), onEnded);
+            return;
+        }
+        Route<ProposeIsrsRequest, ProposeIsrsResponse> route =
+                new Route<>(ControllerServiceGrpc.getProposeIsrsMethod(), local::proposeIsrs, Forwarded.NotSent::new);
+        ProposeIsrsRequest request = ProposeIsrsRequest.newBuilder()
+                .setBrokerId(self.brokerId())
+                .addAllProposals(batch.stream().map(Proposal::request).toList())
+                .build();
+        call(route, request, timeouts.controller(), outcome -> {
+            onEnded.run();
+            if (outcome instanceof Forwarded.NotSent<ProposeIsrsResponse>) {
+                // An older controller takes them one by one.
+                batch.forEach(proposal -> sendAlone(proposal, () -> {}));
+            } else {
+                answerEach(batch, outcome);
+            }
+        });
+    }
+
+    private void sendAlone(Proposal proposal, Runnable onEnded) {
+        Route<ProposeIsrRequest, ProposeIsrResponse> route =
+                new Route<>(ControllerServiceGrpc.getProposeIsrMethod(), local::proposeIsr);
+        call(route, proposal.request(), timeouts.controller(), outcome -> {
+            onEnded.run();
+            proposal.answer().accept(outcome);
+        });
+    }
+
+    /** A callback that throws must not cost the others their answers, without which they are never repeated. */
+    private static void answerEach(List<Proposal> batch, Forwarded<ProposeIsrsResponse> outcome) {
+        List<ProposeIsrResponse> results = outcome instanceof Forwarded.Answered<ProposeIsrsResponse> answered
+                ? answered.message().getResultsList()
+                : List.of();
+        RuntimeException failure = null;
+        for (int i = 0; i < batch.size(); i++) {
+            Forwarded<ProposeIsrResponse> result = results.size() == batch.size()
+                    ? new Forwarded.Answered<>(results.get(i))
+                    : new Forwarded.Unknown<>("the controller sent no result");
+            try {
+                batch.get(i).answer().accept(result);
+            } catch (RuntimeException e) {
+                failure = failure == null ? e : failure;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     @Override

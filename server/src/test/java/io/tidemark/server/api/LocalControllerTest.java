@@ -36,6 +36,8 @@ import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
 import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
 import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
+import io.tidemark.wire.internal.v1.ProposeIsrsRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrsResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
@@ -355,6 +357,27 @@ final class LocalControllerTest {
                                 new io.tidemark.coordination.cluster.IsrProposal.ProposedMember(1, 100),
                                 new io.tidemark.coordination.cluster.IsrProposal.ProposedMember(2, 200))));
         assertThat(ControllerMapper.fromWire(PROPOSAL, got.get(0))).isEqualTo(new IsrChannel.Answer.State(state));
+    }
+
+    @Test
+    void shouldAnswerABatchInOrderAndRefuseProposalsOfOtherBrokers() {
+        answer = new Answer.Refused(ErrorCode.NOT_CONTROLLER, "not here");
+        List<ProposeIsrsResponse> got = new ArrayList<>();
+        ProposeIsrsRequest batch = ProposeIsrsRequest.newBuilder()
+                .setBrokerId(1)
+                .addProposals(ControllerMapper.toWire(1, 100, PROPOSAL))
+                .addProposals(ControllerMapper.toWire(2, 200, PROPOSAL))
+                .build();
+
+        controller.proposeIsrs(batch, got::add);
+        controller.proposeIsrs(ProposeIsrsRequest.getDefaultInstance(), got::add);
+
+        assertThat(asked).hasSize(1);
+        assertThat(got).hasSize(2);
+        assertThat(got.get(0).getResultsList())
+                .containsExactly(
+                        ControllerMapper.isrRefused(ErrorCode.NOT_CONTROLLER),
+                        ControllerMapper.isrRefused(ErrorCode.INVALID_REQUEST));
     }
 
     @Test

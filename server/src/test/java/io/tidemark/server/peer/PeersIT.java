@@ -3,12 +3,14 @@ package io.tidemark.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerIdentifier.Identity;
 import io.tidemark.coordination.broker.Push;
@@ -32,6 +34,7 @@ import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.server.FakeBroker;
 import io.tidemark.server.api.Forwarded;
+import io.tidemark.server.api.mapping.ControllerMapper;
 import io.tidemark.server.clock.PeerClocks;
 import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.grpc.control.AdminMethods;
@@ -40,6 +43,9 @@ import io.tidemark.server.lag.Position;
 import io.tidemark.server.txn.TxnPeers;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
+import io.tidemark.wire.internal.v1.ControllerServiceGrpc;
+import io.tidemark.wire.internal.v1.ProposeIsrRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
@@ -47,6 +53,7 @@ import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -283,6 +290,96 @@ final class PeersIT extends TwoBrokers {
         // then
         assertThat(asked.stream().map(ClusterEvent.Request::token)).containsExactly(2L, 1L);
         assertThat(((ClusterEvent.IsrProposed) asked.element()).proposerEpoch()).isEqualTo(101);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldGiveEachProposalOfABurstItsOwnAnswer(int controllerId) throws Exception {
+        FakeBroker controller = controllerId == 1 ? one : two;
+        BlockingQueue<Runnable> decisions = new LinkedBlockingQueue<>();
+        controller.controller = (request, answer) -> {
+            int number =
+                    ((ClusterEvent.IsrProposed) request.apply(0)).proposal().partitionEpoch();
+            decisions.add(() -> answer.accept(new Answer.Refused(errorOf(number), "refused")));
+        };
+        one.controllerChannel.controllerIs(controllerId, controller.peerEndpoint());
+
+        assertBurstIsAnswered(decisions);
+    }
+
+    @Test
+    void shouldProposeOneByOneToAnOlderController() throws Exception {
+        BlockingQueue<Runnable> decisions = new LinkedBlockingQueue<>();
+        Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new ControllerServiceGrpc.ControllerServiceImplBase() {
+                    @Override
+                    public void proposeIsr(ProposeIsrRequest request, StreamObserver<ProposeIsrResponse> observer) {
+                        decisions.add(() -> {
+                            observer.onNext(ControllerMapper.isrRefused(errorOf(request.getPartitionEpoch())));
+                            observer.onCompleted();
+                        });
+                    }
+                })
+                .build()
+                .start();
+        try {
+            one.controllerChannel.controllerIs(2, new Endpoint("127.0.0.1", older.getPort()));
+
+            assertBurstIsAnswered(decisions);
+        } finally {
+            older.shutdownNow();
+        }
+    }
+
+    private static ErrorCode errorOf(int number) {
+        return number % 2 == 0 ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.STALE_BROKER_EPOCH;
+    }
+
+    private void assertBurstIsAnswered(BlockingQueue<Runnable> decisions) throws InterruptedException {
+        List<BlockingQueue<IsrChannel.Answer>> answers = new ArrayList<>();
+        for (int number = 0; number < 10; number++) {
+            answers.add(new LinkedBlockingQueue<>());
+            one.controllerChannel.propose(
+                    new IsrProposal(ID, PARTITION, 0, number, List.of()), answers.get(number)::add);
+        }
+        for (int number = 0; number < answers.size(); number++) {
+            next(decisions).run();
+        }
+        for (int number = 0; number < answers.size(); number++) {
+            assertThat(next(answers.get(number))).isEqualTo(new IsrChannel.Answer.Failed(errorOf(number)));
+        }
+    }
+
+    @Test
+    void shouldNotCancelAProposalWithTheFetchThatCausedIt() throws Exception {
+        BlockingQueue<IsrChannel.Answer> answers = new LinkedBlockingQueue<>();
+        two.controller = (request, answer) -> answer.accept(new Answer.IsrState(DECIDED));
+        one.controllerChannel.controllerIs(2, two.peerEndpoint());
+        Context.CancellableContext fetch = Context.ROOT.withCancellation();
+        fetch.close();
+
+        fetch.run(() -> one.controllerChannel.propose(PROPOSAL, answers::add));
+
+        assertThat(next(answers)).isEqualTo(new IsrChannel.Answer.State(DECIDED));
+    }
+
+    @Test
+    void shouldLetNoProposalWaitForASilentFormerController() throws Exception {
+        // given
+        BlockingQueue<IsrChannel.Answer> unanswered = new LinkedBlockingQueue<>();
+        two.controller = (request, answer) -> {};
+        one.controllerChannel.controllerIs(2, two.peerEndpoint());
+        for (int i = 0; i < CallBatches.MAX_IN_FLIGHT; i++) {
+            one.controllerChannel.propose(PROPOSAL, unanswered::add);
+        }
+
+        // when
+        List<IsrChannel.Answer> answers = new CopyOnWriteArrayList<>();
+        one.controllerChannel.controllerIs(1, one.peerEndpoint());
+        one.controllerChannel.propose(PROPOSAL, answers::add);
+
+        // then: the fake controller answers on the caller's thread
+        assertThat(answers).hasSize(1);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.mapping.AdminMapper;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.ControllerCall;
 import io.tidemark.server.api.ControllerCalls;
 import io.tidemark.server.api.LocalController;
@@ -20,6 +21,8 @@ import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
 import io.tidemark.wire.internal.v1.ControllerServiceGrpc;
 import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
+import io.tidemark.wire.internal.v1.ProposeIsrsRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrsResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
 import io.tidemark.wire.internal.v1.ReportMirrorsRequest;
@@ -42,6 +45,20 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     public void proposeIsr(ProposeIsrRequest request, StreamObserver<ProposeIsrResponse> observer) {
         UnaryResponder<ProposeIsrResponse> responder = responder(observer, "ProposeIsr");
         controller.proposeIsr(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
+    }
+
+    @Override
+    public void proposeIsrs(ProposeIsrsRequest request, StreamObserver<ProposeIsrsResponse> observer) {
+        UnaryResponder<ProposeIsrsResponse> responder = responder(observer, "ProposeIsrs");
+        controller.proposeIsrs(request, reply -> responder.respond(reply, firstError(reply)));
+    }
+
+    private static ErrorCode firstError(ProposeIsrsResponse reply) {
+        return reply.getResultsList().stream()
+                .map(result -> ErrorCodes.fromWire(result.getError()))
+                .filter(error -> error != ErrorCode.NONE)
+                .findFirst()
+                .orElse(ErrorCode.NONE);
     }
 
     @Override
