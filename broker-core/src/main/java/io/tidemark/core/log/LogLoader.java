@@ -107,7 +107,8 @@ final class LogLoader {
             found = open(
                     recovered(checked.bases(), written, doubted.getAsLong()).bases());
         }
-        LogView view = withLastEpoch(viewOf(found, inFile.isPresent() ? checked.epochs() : LeaderEpochHistory.EMPTY));
+        boolean knowsEpochs = inFile.isPresent() || (doubted.isEmpty() && recoversAll(checked.bases()));
+        LogView view = withLastEpoch(viewOf(found, knowsEpochs ? checked.epochs() : LeaderEpochHistory.EMPTY));
         accountForEnd(found.endOffset(), view.end().offset());
         accountToWitness(view.end());
         if (!view.epochs().equals(written)) {
@@ -120,6 +121,13 @@ final class LogLoader {
         rebuild.run(view, producers);
         AbortIndexes.load(view, abortFiles, producers.firstAbortOffset(), rebuild);
         return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps, foundLog);
+    }
+
+    /** Then the recovery sees every epoch. The epoch file is written with a delay, so a young log that lacks it is not damaged. */
+    private boolean recoversAll(NavigableSet<Long> bases) {
+        return start.stop() != Stop.CLEAN
+                && !bases.isEmpty()
+                && LogRecovery.firstToCheck(bases, start.recoveryPoint()) == bases.first();
     }
 
     /** An empty segment takes the place of first ones that are gone though nothing says that the start rose: it is found damaged. */

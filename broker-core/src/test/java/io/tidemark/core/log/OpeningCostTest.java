@@ -4,12 +4,15 @@ import static io.tidemark.core.log.LogRig.append;
 import static io.tidemark.core.log.LogRig.outline;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -144,6 +147,30 @@ final class OpeningCostTest {
         assertThat(callsIn("list", rig.partitionDirectory())).isEmpty();
         assertThat(rig.filesWith(".snapshot"))
                 .containsExactly("00000000000000000016.snapshot", "00000000000000000020.snapshot");
+    }
+
+    // Fails if: LogLoader.tryLoad drops the epochs that the recovery has found
+    @Test
+    void shouldReadAYoungLogNoMoreOftenForItsMissingEpochFile() throws Exception {
+        // given: each read of a segment asks for a pause
+        List<Duration> reads = new ArrayList<>();
+        SimDisk own = new SimDisk();
+        LogRig young =
+                new LogRig(LogRig.CONFIG, own, new FaultFiles(own, FaultPlan.parse("read:*.log:slow=1"), reads::add));
+        append(young.leader(), 0, Batches.ofSize(100));
+        assertThat(young.filesWith(LeaderEpochCheckpoint.FILE_NAME)).isEmpty();
+        reads.clear();
+
+        // when
+        young.crash();
+        int withoutFile = reads.size();
+
+        // then
+        assertThat(young.log().epochs().entries()).containsExactly(new LeaderEpochs.EpochStart(0, 0));
+        assertThat(young.filesWith(LeaderEpochCheckpoint.FILE_NAME)).hasSize(1);
+        reads.clear();
+        young.crash();
+        assertThat(reads).isNotEmpty().hasSize(withoutFile);
     }
 
     // Fails if: EpochRebuild.completing reads the whole log
