@@ -37,6 +37,7 @@ final class EntryFile {
     private volatile boolean distrusted;
     private volatile boolean unforcedName;
     private int writtenCount;
+    private boolean hasOldContent;
 
     /** What a look-up makes of the entries; it runs inside mapped memory and keeps nothing of it. */
     @FunctionalInterface
@@ -83,6 +84,12 @@ final class EntryFile {
             }
             becomeActive(new IndexEntries.OnHeap(entryBytes));
         });
+    }
+
+    /** As {@link #create}, for a file that nobody uses and that may get the same entries again. Its content stays until the first write. */
+    void beginRewrite() {
+        becomeActive(new IndexEntries.OnHeap(entryBytes));
+        hasOldContent = true;
     }
 
     /**
@@ -167,13 +174,31 @@ final class EntryFile {
     /** Hands entries that are only on the heap to the file. */
     void writePending() throws IOException {
         IndexEntries.OnHeap entries = heapOfActive();
-        if (writtenCount == entries.count()) {
+        if (writtenCount == entries.count() && !hasOldContent) {
             return;
         }
         try (FileHandle handle = io.openForAppend(file)) {
-            handle.append(entries.from(writtenCount));
+            ByteBuffer pending = entries.from(writtenCount);
+            if (hasOldContent) {
+                keepCommonPrefix(handle, pending);
+            }
+            if (pending.hasRemaining()) {
+                handle.append(pending);
+            }
         }
+        hasOldContent = false;
         writtenCount = entries.count();
+    }
+
+    /** Cuts the file where it differs, and moves {@code wanted} there. Emptying it would free its block, which can take as long as an fsync. */
+    private static void keepCommonPrefix(FileHandle handle, ByteBuffer wanted) throws IOException {
+        ByteBuffer old = ByteBuffer.allocate((int) Math.min(handle.size(), wanted.limit()));
+        if (old.hasRemaining()) {
+            handle.readFully(old, 0);
+        }
+        int mismatch = wanted.mismatch(old.flip());
+        wanted.position(mismatch < 0 ? wanted.limit() : mismatch);
+        handle.truncate(wanted.position());
     }
 
     /** Keeps the first {@code kept} entries of an active file. */

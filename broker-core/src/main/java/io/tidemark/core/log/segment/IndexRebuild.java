@@ -5,8 +5,8 @@ import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 
 /**
- * Writes the indexes of a segment anew while somebody else walks its batches, so that they are read once. What was in the files is
- * gone from the beginning on. Not thread-safe.
+ * Writes the indexes of a segment anew while somebody else walks its batches, so that they are read once. Of what was in the files,
+ * only the bytes that would be written again stay. Not thread-safe.
  */
 public final class IndexRebuild {
     private final SegmentIndexes indexes;
@@ -21,12 +21,12 @@ public final class IndexRebuild {
         NONE
     }
 
-    /** Begins with empty files. */
+    /** Begins without entries. */
     public IndexRebuild(SegmentSpace space, SegmentFiles files, LogConfig config) throws IOException {
         this.indexes = new SegmentIndexes(space, files);
         this.forcing = EntryFile.Forcing.always(space.io());
         this.config = config;
-        indexes.create();
+        indexes.beginRewrite();
     }
 
     /** Adds the entries that are due for the next batch, which is sound and belongs into the segment. */

@@ -48,6 +48,12 @@ final class SegmentIndexes {
         bytesSinceEntry = 0;
     }
 
+    /** As {@link EntryFile#beginRewrite}; only as the first call. */
+    void beginRewrite() {
+        offsets.beginRewrite();
+        times.beginRewrite();
+    }
+
     /**
      * Opens the indexes of a sealed segment. Every entry has a batch of its own, so a file with more of them than the log can have
      * is unsound, and nobody takes it into memory.

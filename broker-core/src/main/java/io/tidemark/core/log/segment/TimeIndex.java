@@ -82,6 +82,11 @@ public final class TimeIndex {
         entries.create();
     }
 
+    /** As {@link EntryFile#beginRewrite}. */
+    void beginRewrite() {
+        entries.beginRewrite();
+    }
+
     /**
      * Makes it the index of a sealed segment, if its file is sound.
      *
