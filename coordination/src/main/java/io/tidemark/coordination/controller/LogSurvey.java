@@ -70,9 +70,12 @@ final class LogSurvey {
         watch.close();
     }
 
-    /** Leaves out what may be ahead without a new restore: a fenced partition, a source's epochs, and the old copy of an added replica. */
+    /**
+     * Leaves out what may be ahead without a new restore: a fenced partition, and the old copy of an added replica. A mirror counts, because
+     * it copies a batch only once its own epoch is above the source's.
+     */
     private void add(PartitionState state) {
-        if (RestoreFence.isFenced(state) || state.mirror().isMirror()) {
+        if (RestoreFence.isFenced(state)) {
             return;
         }
         for (int id : state.replicas()) {
