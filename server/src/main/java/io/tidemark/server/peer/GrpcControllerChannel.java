@@ -1,7 +1,6 @@
 package io.tidemark.server.peer;
 
 import com.google.protobuf.Message;
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tidemark.coordination.broker.ControllerChannel;
@@ -118,9 +117,7 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
         ProposeIsrRequest request =
                 ControllerMapper.toWire(self.brokerId(), self.brokerEpoch().getAsLong(), proposal);
         Function<ProposeIsrResponse, IsrChannel.Answer> parse = wire -> ControllerMapper.fromWire(proposal, wire);
-        Proposal queued = new Proposal(request, orElse(answer, parse, IsrChannel.Answer.Failed::new));
-        // In the context of a follower's fetch, gRPC would cancel the call when that stream ends.
-        Context.ROOT.run(() -> proposals.add(queued));
+        proposals.add(new Proposal(request, orElse(answer, parse, IsrChannel.Answer.Failed::new)));
     }
 
     private void sendProposals(List<Proposal> batch, Runnable onEnded) {

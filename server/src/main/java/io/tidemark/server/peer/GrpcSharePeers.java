@@ -1,6 +1,5 @@
 package io.tidemark.server.peer;
 
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tidemark.groups.Response;
@@ -68,6 +67,6 @@ public final class GrpcSharePeers implements SharePeers {
             Consumer<Status> onFailure) {
         UnaryCall.Target<Q, A> target = new UnaryCall.Target<>(
                 connections.to(broker.id(), broker.peer()), method, TIMEOUT, Unreachable.FAIL_AT_ONCE);
-        Context.ROOT.run(() -> UnaryCall.send(target, request, onResponse, onFailure));
+        var unused = UnaryCall.send(target, request, onResponse, onFailure);
     }
 }

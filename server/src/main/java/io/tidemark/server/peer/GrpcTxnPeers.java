@@ -1,8 +1,6 @@
 package io.tidemark.server.peer;
 
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.mapping.ErrorCodes;
@@ -39,7 +37,7 @@ public final class GrpcTxnPeers implements TxnPeers {
     @Override
     public void writeMarkers(BrokerRegistration leader, List<MarkerWrite> writes, Consumer<List<ErrorCode>> callback) {
         Consumer<ErrorCode> fail = error -> callback.accept(Collections.nCopies(writes.size(), error));
-        send(
+        UnaryCall.send(
                 target(leader, LeaderServiceGrpc.getWriteMarkersMethod(), MARKERS_TIMEOUT),
                 TxnMapper.toWire(writes),
                 response -> {
@@ -56,7 +54,7 @@ public final class GrpcTxnPeers implements TxnPeers {
 
     @Override
     public void submit(BrokerRegistration coordinator, TxnRequest request, Consumer<TxnResponse> callback) {
-        send(
+        UnaryCall.send(
                 target(coordinator, LeaderServiceGrpc.getConfirmPartitionsMethod(), CONFIRM_TIMEOUT),
                 TxnMapper.toWire(request),
                 response -> callback.accept(TxnMapper.fromWire(response)),
@@ -67,7 +65,7 @@ public final class GrpcTxnPeers implements TxnPeers {
 
     @Override
     public void claim(BrokerRegistration coordinator, List<OpenWrite> writes, Consumer<Claims> callback) {
-        send(
+        UnaryCall.send(
                 target(coordinator, LeaderServiceGrpc.getClaimWritesMethod(), CLAIM_TIMEOUT),
                 TxnMapper.claimRequest(writes),
                 response -> callback.accept(TxnMapper.fromWire(response)),
@@ -78,11 +76,5 @@ public final class GrpcTxnPeers implements TxnPeers {
             BrokerRegistration broker, MethodDescriptor<Q, A> method, Duration timeout) {
         return new UnaryCall.Target<>(
                 connections.to(broker.id(), broker.peer()), method, timeout, Unreachable.FAIL_AT_ONCE);
-    }
-
-    /** Outside the context of a client's call, whose end would cancel a response that later requests wait for. */
-    private static <Q, A> void send(
-            UnaryCall.Target<Q, A> target, Q request, Consumer<A> onResponse, Consumer<Status> onFailure) {
-        Context.ROOT.run(() -> UnaryCall.send(target, request, onResponse, onFailure));
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.server.peer;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
@@ -15,6 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * A unary call with exactly one outcome. The deadline is counted from the call, never from when a stub was made (grpc/grpc-java#1849).
+ *
+ * <p>It does not inherit the gRPC context of the call that caused it. That call's end would cancel a response that others wait for.
  */
 final class UnaryCall<A> implements StreamObserver<A> {
     private final Consumer<A> answered;
@@ -47,6 +50,7 @@ final class UnaryCall<A> implements StreamObserver<A> {
         if (target.unreachable() == Unreachable.WAIT_UNTIL_TIMEOUT) {
             options = options.withWaitForReady();
         }
+        Context caller = Context.ROOT.attach();
         try {
             ClientCall<Q, A> sent = target.channel().newCall(target.method(), options);
             ClientCalls.asyncUnaryCall(sent, request, call);
@@ -54,6 +58,8 @@ final class UnaryCall<A> implements StreamObserver<A> {
         } catch (RuntimeException e) {
             call.onError(e);
             return () -> {};
+        } finally {
+            Context.ROOT.detach(caller);
         }
     }
 
