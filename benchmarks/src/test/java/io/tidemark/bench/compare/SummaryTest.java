@@ -90,11 +90,21 @@ final class SummaryTest {
         Sample steadyKafka = compiling("kafka", 100, 0.5);
         Sample coldKafka = compiling("kafka", 100, 4.5);
 
-        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 30, 0.2)).isMet()).contains(true);
-        assertThat(summary("cpu-1k-16k", coldKafka, compiling("tidemark", 30, 0.2)).isMet()).isEmpty();
-        assertThat(summary("cpu-1k-16k", coldKafka, compiling("tidemark", 40, 0.2)).isMet()).contains(false);
-        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 30, 3)).isMet()).contains(true);
-        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 40, 3)).isMet()).isEmpty();
+        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 30, 0.2))
+                        .isMet())
+                .contains(true);
+        assertThat(summary("cpu-1k-16k", coldKafka, compiling("tidemark", 30, 0.2))
+                        .isMet())
+                .isEmpty();
+        assertThat(summary("cpu-1k-16k", coldKafka, compiling("tidemark", 40, 0.2))
+                        .isMet())
+                .contains(false);
+        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 30, 3))
+                        .isMet())
+                .contains(true);
+        assertThat(summary("cpu-1k-16k", steadyKafka, compiling("tidemark", 40, 3))
+                        .isMet())
+                .isEmpty();
     }
 
     private static Sample compiling(String system, double secondsPerGb, double compilerSeconds) {
