@@ -322,6 +322,7 @@ final class AuthorizationTest {
         SettingsChange change = new SettingsChange(new TreeMap<>(), new TreeSet<>());
         return switch (operation) {
             case "MetadataApi.topicDefaults" -> () -> api.metadata().topicDefaults(caller, "secret");
+            case "MetadataApi.topicsById" -> this::lookUpSecretById;
             case "MetadataApi.linkClaiming" -> () -> api.metadata().linkClaiming(caller, "secret");
             case "SettingsApi.describeGroup" -> () -> api.settings().describeGroup(caller, "secret");
             case "SettingsApi.listGroups" -> () -> api.settings().listGroups(caller);
@@ -331,6 +332,14 @@ final class AuthorizationTest {
             case "SettingsApi.alterLoggers" -> () -> api.settings().alterLoggers(caller, change, false);
             default -> securityCall(operation);
         };
+    }
+
+    private void lookUpSecretById() {
+        TopicState secret = new TopicState("secret", new TopicId(2, 2), new TreeMap<>(), new TreeMap<>());
+        ClusterView view =
+                new ClusterView(1, 1, new TreeMap<>(), new TreeMap<>(Map.of("secret", secret)), BrokerPolicy.NONE);
+        MetadataApi metadata = new MetadataApi(() -> view, "cluster", 1, Map.of(), null);
+        errors.add(metadata.topicsById(caller).apply(secret.id()).error());
     }
 
     private Call securityCall(String operation) {
