@@ -19,6 +19,7 @@ import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerObserver;
 import io.tidemark.server.grpc.Health;
+import io.tidemark.server.health.HealthChecks;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.http.Pages;
 import io.tidemark.server.lag.LagSample;
@@ -160,15 +161,16 @@ final class Telemetry implements BrokerObserver {
         LoadMeters.sampleThreads(runtime.registry(), runtime.scheduler(), runtime.clock());
         return Pages.of(new Pages.Sources(
                 status::report,
-                () -> scrape(meters) + LagSeries.of(lag.get()),
+                () -> scrape(meters, broker.health()) + LagSeries.of(lag.get()),
                 topic -> PartitionDetail.of(topic, replicas.partitions()),
                 broker.readiness(),
                 broker.readiness()::state));
     }
 
-    private String scrape(BrokerMeters meters) {
+    private String scrape(BrokerMeters meters, HealthChecks health) {
         topics.retain(metadata.view().topics().keySet());
         meters.refresh();
+        health.refreshGauges();
         return runtime.prometheus().scrape();
     }
 

@@ -5,7 +5,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.model.Finding;
 import io.tidemark.runtime.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** The checks of all components of one broker, and the gauge that counts what they find. Thread-safe. */
 public final class HealthChecks implements HealthCheck {
@@ -15,13 +17,14 @@ public final class HealthChecks implements HealthCheck {
     private final List<HealthCheck> checks = new CopyOnWriteArrayList<>();
     private final Clock clock;
     private final MeterRegistry registry;
+    private volatile Map<Finding.Kind, Long> counts = Map.of();
 
     public HealthChecks(Clock clock, MeterRegistry registry) {
         this.clock = clock;
         this.registry = registry;
         for (Finding.Kind kind : Finding.Kind.values()) {
             if (kind != Finding.Kind.OTHER) {
-                Gauge.builder("tidemark.health.findings", () -> count(kind))
+                Gauge.builder("tidemark.health.findings", () -> counts.getOrDefault(kind, 0L))
                         .description("what this broker reports to cluster health")
                         .tag("kind", kind.name())
                         .register(registry);
@@ -53,7 +56,8 @@ public final class HealthChecks implements HealthCheck {
                 .toList();
     }
 
-    private long count(Finding.Kind kind) {
-        return findings().stream().filter(finding -> finding.kind() == kind).count();
+    /** To be called before each scrape. The gauges share one run of the checks, because some checks visit every partition. */
+    public void refreshGauges() {
+        counts = findings().stream().collect(Collectors.groupingBy(Finding::kind, Collectors.counting()));
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.core.testkit.ManualClock;
@@ -10,6 +11,7 @@ import io.tidemark.model.Finding;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,23 @@ final class HealthChecksTest {
     private final ManualClock clock = new ManualClock();
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final HealthChecks checks = new HealthChecks(clock, registry);
+
+    @Test
+    void shouldRunEachCheckOnceForAllGauges() {
+        AtomicInteger runs = new AtomicInteger();
+        checks.add(() -> {
+            runs.incrementAndGet();
+            return List.of(new Finding(Finding.Kind.HANGING_TRANSACTION, "t/0", "t/0 hangs"));
+        });
+
+        checks.refreshGauges();
+
+        assertThat(registry.get("tidemark.health.findings").gauges())
+                .hasSizeGreaterThan(1)
+                .extracting(Gauge::value)
+                .containsOnlyOnce(1.0);
+        assertThat(runs).hasValue(1);
+    }
 
     @Test
     void shouldReportALimitForAMinuteAfterItsLastRefusal() {
@@ -59,6 +78,7 @@ final class HealthChecksTest {
     }
 
     private double gauge(Finding.Kind kind) {
+        checks.refreshGauges();
         return registry.get("tidemark.health.findings")
                 .tag("kind", kind.name())
                 .gauge()
