@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The checks of all components of one broker, and the gauge that counts what they find. Thread-safe. */
 public final class HealthChecks implements HealthCheck {
     /** Bounds a response: a broker can lead thousands of partitions with the same fault. */
     static final int MAX_FINDINGS_OF_A_CHECK = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
     private final List<HealthCheck> checks = new CopyOnWriteArrayList<>();
     private final Clock clock;
@@ -51,13 +56,27 @@ public final class HealthChecks implements HealthCheck {
 
     @Override
     public List<Finding> findings() {
-        return checks.stream()
-                .flatMap(check -> check.findings().stream().limit(MAX_FINDINGS_OF_A_CHECK))
-                .toList();
+        return checks.stream().flatMap(HealthChecks::findingsOf).toList();
     }
 
     /** To be called before each scrape. The gauges share one run of the checks, because some checks visit every partition. */
     public void refreshGauges() {
-        counts = findings().stream().collect(Collectors.groupingBy(Finding::kind, Collectors.counting()));
+        counts = checks.stream()
+                .flatMap(HealthChecks::findingsOrNone)
+                .collect(Collectors.groupingBy(Finding::kind, Collectors.counting()));
+    }
+
+    /** A check that throws must not fail the scrape, or the broker would lose all its metrics and alerts. */
+    private static Stream<Finding> findingsOrNone(HealthCheck check) {
+        try {
+            return findingsOf(check);
+        } catch (RuntimeException e) {
+            LOG.error("a health check failed, so the metrics leave out its findings", e);
+            return Stream.empty();
+        }
+    }
+
+    private static Stream<Finding> findingsOf(HealthCheck check) {
+        return check.findings().stream().limit(MAX_FINDINGS_OF_A_CHECK);
     }
 }

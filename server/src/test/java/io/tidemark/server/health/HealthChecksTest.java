@@ -38,6 +38,16 @@ final class HealthChecksTest {
     }
 
     @Test
+    void shouldCountTheOtherFindingsIfOneCheckThrows() {
+        checks.add(() -> {
+            throw new IllegalStateException("broken");
+        });
+        checks.add(() -> List.of(new Finding(Finding.Kind.HANGING_TRANSACTION, "t/0", "t/0 hangs")));
+
+        assertThat(gauge(Finding.Kind.HANGING_TRANSACTION)).isEqualTo(1);
+    }
+
+    @Test
     void shouldReportALimitForAMinuteAfterItsLastRefusal() {
         Runnable refused = checks.budget("calls", "raise the heap");
         assertThat(checks.findings()).isEmpty();
