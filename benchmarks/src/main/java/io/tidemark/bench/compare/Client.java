@@ -32,6 +32,9 @@ final class Client {
         List<String> flags = List.of(
                 "-Xms" + heap,
                 "-Xmx" + heap,
+                // An earlier load can lower G1's adaptive threshold so far that a consumer's large buffers keep
+                // it marking without pause. That doubles the cost of one system's client and not the other's.
+                "-XX:-G1UseAdaptiveIHOP",
                 "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
                 "-Dorg.slf4j.simpleLogger.showDateTime=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
