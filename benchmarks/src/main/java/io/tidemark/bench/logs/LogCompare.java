@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  benchmarks/log-compare --dir /tmp/logs --quick            smoke test (figures are not meaningful)",
-            "  benchmarks/log-compare --dir /tmp/logs --rounds 5         the table of docs/performance.md",
+            "  benchmarks/log-compare --dir /tmp/logs --rounds 5         the whole table",
             "  benchmarks/log-compare --dir /tmp/logs --rows append,cleaner"
         })
 public final class LogCompare implements Callable<Integer> {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  benchmarks/log-open --dir /tmp/open --quick          smoke test (figures are not meaningful)",
-            "  benchmarks/log-open --dir /tmp/open                  the table of docs/performance.md"
+            "  benchmarks/log-open --dir /tmp/open                  the whole table"
         })
 public final class LogOpen implements Callable<Integer> {
     private static final int KIBIBYTE = 1 << 10;

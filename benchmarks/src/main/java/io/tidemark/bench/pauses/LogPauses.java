@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  benchmarks/log-pauses --dir /tmp/pauses --quick          smoke test (figures are not meaningful)",
-            "  benchmarks/log-pauses --dir /tmp/pauses                  the table of docs/performance.md",
+            "  benchmarks/log-pauses --dir /tmp/pauses                  the whole table",
             "  benchmarks/log-pauses --dir /tmp/pauses --kafka          the same for Kafka's log"
         })
 public final class LogPauses implements Callable<Integer> {
