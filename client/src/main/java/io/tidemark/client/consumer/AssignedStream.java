@@ -117,7 +117,7 @@ public final class AssignedStream extends DemandStream {
                 return;
             }
             // Another stream over the same cluster may have dropped the name while it was missing.
-            cluster.track(name);
+            cluster.trackUntilMissing(name);
             if (cluster.isDeleted(name, topic.id(), topic.foundNs())) {
                 fail(
                         null,

@@ -118,7 +118,7 @@ public final class Consumer implements AutoCloseable {
                 watching = true;
                 cluster.watch(this::addPartitions);
             }
-            cluster.track(topic);
+            cluster.trackUntilMissing(topic);
             addPartitions();
         });
     }
@@ -138,7 +138,7 @@ public final class Consumer implements AutoCloseable {
             followed.addAll(state.followedTopics());
         });
         // The fetcher does not track a missing topic that has no position yet.
-        followed.forEach(cluster::track);
+        followed.forEach(cluster::trackUntilMissing);
         fetcher.pump();
     }
 

@@ -160,7 +160,7 @@ final class Fetcher {
         long nowNs = cluster.clock().monotonicNs();
         for (var entry : sink.wanted().entrySet()) {
             TopicPartition partition = entry.getKey();
-            cluster.track(partition.topic());
+            cluster.trackUntilMissing(partition.topic());
             Metadata.Partition target = cluster.metadata().partition(partition);
             if (target == null || cluster.broker(target.leader()) == null || isDisputed(partition, entry.getValue())) {
                 leaderMissing |=

@@ -138,7 +138,7 @@ final class OffsetFinder implements AutoCloseable {
         if (closed) {
             return;
         }
-        cluster.track(partition.topic());
+        cluster.trackUntilMissing(partition.topic());
         long deadlineNs = cluster.clock().monotonicNs() + patience.toNanos();
         Question question = new Question(partition, topicId, position, level, deadlineNs, answer);
         open.add(question);
@@ -171,7 +171,7 @@ final class OffsetFinder implements AutoCloseable {
                 continue;
             }
             // Another user of the cluster client may have dropped the topic while it was unknown.
-            cluster.track(question.partition.topic());
+            cluster.trackUntilMissing(question.partition.topic());
             Metadata.Partition known = cluster.metadata().partition(question.partition);
             if (known == null || cluster.broker(known.leader()) == null) {
                 withoutLeader(question);

@@ -177,7 +177,7 @@ public final class RecordStream extends DemandStream {
         }
         String topic = selection.topic();
         // Another stream over the same cluster may have dropped the name while it was missing.
-        cluster.track(topic);
+        cluster.trackUntilMissing(topic);
         Metadata.Topic known = cluster.metadata().topics().get(topic);
         if (cluster.isDeleted(topic, topicId, foundNs)) {
             fail(

@@ -46,7 +46,9 @@ public final class ClusterClient {
     private final Responsiveness responsiveness;
     private final RefreshPace pace;
     private final SortedSet<String> topics = new TreeSet<>();
-    /** Since when each tracked topic has been missing without a call of {@link #track}. */
+    /** The tracked topics that stay however long they are missing. */
+    private final Set<String> pinned = new TreeSet<>();
+    /** Since when each other topic has been missing without a call of {@link #trackUntilMissing}. */
     private final Map<String, Long> missingSinceNs = new TreeMap<>();
 
     private final Set<Runnable> listeners = new LinkedHashSet<>();
@@ -162,11 +164,17 @@ public final class ClusterClient {
         return history.isDeleted(topic, topicId, sinceNs);
     }
 
+    /** Keeps the topic's metadata from now on. */
+    public void track(String topic) {
+        pinned.add(topic);
+        trackUntilMissing(topic);
+    }
+
     /**
      * Keeps the topic's metadata until it has been missing for 30 s. A caller that waits for a missing topic calls this
      * again after each refresh.
      */
-    public void track(String topic) {
+    public void trackUntilMissing(String topic) {
         missingSinceNs.remove(topic);
         if (topics.add(topic)) {
             refresh();
@@ -181,6 +189,7 @@ public final class ClusterClient {
         Metadata.Topic told = metadata.topics().get(topic);
         if (told == null || told.partitions().isEmpty()) {
             topics.remove(topic);
+            pinned.remove(topic);
             missingSinceNs.remove(topic);
             metadata = metadata.without(topic);
         }
@@ -394,7 +403,7 @@ public final class ClusterClient {
     private void forgetMissingTopics() {
         long nowNs = clock.monotonicNs();
         for (String topic : List.copyOf(topics)) {
-            if (topicError(topic) == null) {
+            if (pinned.contains(topic) || topicError(topic) == null) {
                 missingSinceNs.remove(topic);
                 continue;
             }

@@ -63,7 +63,7 @@ public final class TopicLookup {
         }
         waiting.computeIfAbsent(topic, name -> new ArrayList<>())
                 .add(new Waiting(answer, cluster.clock().monotonicNs()));
-        cluster.track(topic);
+        cluster.trackUntilMissing(topic);
         cluster.refresh();
     }
 
@@ -110,7 +110,7 @@ public final class TopicLookup {
         }
         if (!waiting.isEmpty()) {
             // Another look-up on the same cluster client may have found the topic missing and dropped it.
-            waiting.keySet().forEach(cluster::track);
+            waiting.keySet().forEach(cluster::trackUntilMissing);
             cluster.refresh();
         }
         answers.forEach(Runnable::run);

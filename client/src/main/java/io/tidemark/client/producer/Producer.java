@@ -497,7 +497,7 @@ public final class Producer implements AutoCloseable {
                 if (found != null && !found.partitions().isEmpty()) {
                     return found.partitions().size();
                 }
-                cluster.loop().execute(() -> cluster.track(topic));
+                cluster.loop().execute(() -> cluster.trackUntilMissing(topic));
                 if (found != null) {
                     cluster.loop().execute(cluster::refresh);
                 }

@@ -184,7 +184,7 @@ final class Sender {
             Metadata.Partition target = cluster.metadata().partition(partition);
             if (target == null || cluster.broker(target.leader()) == null) {
                 // Track the topic again: a look-up that found it missing has dropped it, and it may be re-created.
-                cluster.track(partition.topic());
+                cluster.trackUntilMissing(partition.topic());
                 metadataWanted = true;
                 continue;
             }

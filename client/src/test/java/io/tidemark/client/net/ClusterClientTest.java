@@ -99,8 +99,8 @@ final class ClusterClientTest {
     void shouldForgetADeletedTopicUnlessACallerWaitsForIt() {
         List<String> names = List.of("awaited", "deleted", "kept");
         brokers.created.addAll(names);
-        names.forEach(cluster::track);
-        cluster.watch(() -> cluster.track("awaited"));
+        names.forEach(cluster::trackUntilMissing);
+        cluster.watch(() -> cluster.trackUntilMissing("awaited"));
         refresh();
 
         brokers.created.retainAll(List.of("kept"));
@@ -110,5 +110,18 @@ final class ClusterClientTest {
 
         assertThat(brokers.askedTopics).containsExactly("awaited", "kept");
         assertThat(cluster.metadata().topics()).containsKey("awaited").doesNotContainKey("deleted");
+    }
+
+    @Test
+    void shouldSeeATrackedTopicAppearHoweverLongItWasMissing() {
+        cluster.track("late");
+        cluster.trackUntilMissing("late");
+        cluster.watch(() -> {});
+        loop.advance(Duration.ofMinutes(2));
+
+        brokers.created.add("late");
+        refresh();
+
+        assertThat(cluster.metadata().topics().get("late").partitions()).isNotEmpty();
     }
 }

@@ -186,7 +186,7 @@ public final class QueueMember {
         List<Metadata.Topic> topics = new ArrayList<>();
         topicNames.clear();
         for (String name : settings.topics()) {
-            cluster.track(name);
+            cluster.trackUntilMissing(name);
             Metadata.Topic topic = cluster.metadata().topics().get(name);
             Reply.Failure<?> denial = cluster.denial(name);
             if (denial != null) {
