@@ -91,12 +91,13 @@ public final class HealthPoll {
             boolean isRefused = e.getCause() instanceof TidemarkException failure
                     && isRefusal(failure)
                     && failure.error() != ErrorCode.UNKNOWN_SERVER_ERROR;
-            return isRefused
-                            || view.handle((metadata, failure) -> failure != null)
-                                    .join()
-                    ? List.of()
-                    : List.of(new Finding(
-                            Finding.Kind.OTHER, "", "did not report its own findings, so they are missing here"));
+            boolean isSilent = view.handle((metadata, failure) -> failure != null).join();
+            if (isRefused || isSilent) {
+                return List.of();
+            }
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            String reason = cause instanceof TimeoutException ? "no response in time" : cause.getMessage();
+            return List.of(new Finding(Finding.Kind.OTHER, "", "did not report its own findings: " + reason));
         }
     }
 

@@ -28,6 +28,12 @@ final class HealthPollTest {
     }
 
     @Test
+    void shouldSayWhyFindingsAreMissing() {
+        assertThat(HealthPoll.findings(VIEW, failedFuture(new TimeoutException())).toString()).contains("no response in time");
+        assertThat(HealthPoll.findings(VIEW, failedFuture(error(ErrorCode.THROTTLED))).toString()).contains("THROTTLED");
+    }
+
+    @Test
     void shouldNotWarnOfAnOlderVersionOrAMissingRight() {
         assertThat(HealthPoll.findings(VIEW, failedFuture(error(ErrorCode.INVALID_REQUEST))))
                 .isEmpty();
