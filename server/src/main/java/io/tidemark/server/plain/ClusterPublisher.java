@@ -92,7 +92,7 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
     }
 
     private void forgetDeletedTopics() {
-        topics.takeDeleted().forEach(this::refresh);
+        topics.forgetDeleted(this::refresh);
     }
 
     private synchronized void refresh(String topic) {

@@ -1,8 +1,8 @@
 package io.tidemark.server.plain;
 
+import java.util.function.Consumer;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.metadata.MetadataCache;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -38,12 +38,13 @@ final class TopicChanges {
                         || !before.configs().equals(now.configs()));
     }
 
-    /** Forgets the deleted topics and returns their names. {@link #hasChanged} will not report those deletions. */
-    List<String> takeDeleted() {
-        List<String> deleted = seen.keySet().stream()
-                .filter(topic -> !metadata.view().topics().containsKey(topic))
-                .toList();
-        deleted.forEach(seen::remove);
-        return deleted;
+    /** Forgets each deleted topic once {@code refresh} has returned for it. Until then, {@link #hasChanged} reports the deletion too. */
+    void forgetDeleted(Consumer<String> refresh) {
+        seen.forEach((topic, before) -> {
+            if (!metadata.view().topics().containsKey(topic)) {
+                refresh.accept(topic);
+                seen.remove(topic, before);
+            }
+        });
     }
 }

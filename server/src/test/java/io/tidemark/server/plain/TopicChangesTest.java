@@ -1,5 +1,6 @@
 package io.tidemark.server.plain;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ClusterUpdate;
@@ -21,9 +22,27 @@ final class TopicChangesTest {
 
         push(topic("replaced", 3));
 
-        assertThat(changes.takeDeleted()).containsExactly("deleted");
-        assertThat(changes.takeDeleted()).isEmpty();
+        List<String> refreshed = new ArrayList<>();
+        changes.forgetDeleted(refreshed::add);
+        changes.forgetDeleted(refreshed::add);
+
+        assertThat(refreshed).containsExactly("deleted");
         assertThat(changes.hasChanged("replaced")).isTrue();
+    }
+
+    @Test
+    void shouldReportATopicThatIsCreatedAgainWhileItIsBeingForgotten() {
+        push(topic("brief", 1));
+        assertThat(changes.hasChanged("brief")).isFalse();
+        push();
+
+        changes.forgetDeleted(name -> {
+            push(topic(name, 2));
+            assertThat(changes.hasChanged(name)).isTrue();
+        });
+        push(topic("brief", 3));
+
+        assertThat(changes.hasChanged("brief")).isTrue();
     }
 
     private void push(TopicState... all) {
