@@ -1,5 +1,6 @@
 package io.tidemark.cli.mirror;
 
+import io.tidemark.model.BrokerStatus;
 import io.tidemark.cli.reassign.Arguments;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
@@ -149,16 +150,19 @@ final class MirrorCreate implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** A link keeps its replication factor, so one that asks for too many replicas would have to be deleted again. */
+    /**
+     * A link keeps its replication factor, so one that asks for too many replicas would have to be deleted again. Brokers that are down or
+     * drained count, since the link creates its topics once they are back.
+     */
     private void requireEnoughBrokers(MirrorSession session) {
-        long usable = session.answer(session.admin().describeLiveBrokers()).brokers().values().stream()
-                .filter(broker -> !broker.drained())
+        long usable = session.answer(session.admin().describeBrokers()).stream()
+                .filter(broker -> broker.state() != BrokerStatus.State.REMOVED && !broker.emptied())
                 .count();
         if (replicationFactor > usable) {
             throw session.failure(
                     ExitCode.FAILED,
                     "the replication factor " + replicationFactor
-                            + " exceeds the number of live brokers that are not drained, " + usable,
+                            + " exceeds the number of brokers, " + usable,
                     "pass a lower --replication-factor, or start more brokers");
         }
     }

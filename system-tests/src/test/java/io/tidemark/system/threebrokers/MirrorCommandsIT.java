@@ -169,9 +169,14 @@ final class MirrorCommandsIT extends CommandsIT {
         assertFails("mirror create fine --topics *", ExitCode.FAILED, "RE2");
         assertFails("mirror create fine --topics x --groups g --no-groups", ExitCode.USAGE, "--no-groups");
         assertFails("mirror create fine --topics x -c no.such.key=1", ExitCode.FAILED, "no.such.key");
-        assertFails("mirror create fine --topics x -r 4", ExitCode.FAILED, "replication factor 4", "drained, 3");
+        assertFails("mirror create fine --topics x -r 4", ExitCode.FAILED, "replication factor 4", "brokers, 3");
         assertFails("mirror create fine --topics x -r 4 --dry-run", ExitCode.FAILED, "replication factor 4");
-        ok("mirror create fine --topics x -r 3 --dry-run");
+        admin.drainBroker(3).join();
+        try {
+            ok("mirror create fine --topics x -r 3 --dry-run");
+        } finally {
+            admin.undrainBroker(3).join();
+        }
         assertThat(run("mirror create fine --topics x --dry-run").err()).contains("no topic of the source matches");
         assertThat(ok("mirror status -o name")).doesNotContain("self", "absent", "fine");
     }
