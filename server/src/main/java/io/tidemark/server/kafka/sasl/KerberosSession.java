@@ -32,7 +32,7 @@ final class KerberosSession implements SaslSession {
     private final Acceptor acceptor;
     private Cancellable waiting = () -> {};
 
-    /** Used by one task of the queue at a time. Null until a ticket is accepted. */
+    /** Null until a ticket is accepted. The queue sets it before it gives that result, and no token is evaluated until then. */
     private @Nullable SaslServer server;
 
     /** What the sessions of a listener share. */
@@ -50,8 +50,12 @@ final class KerberosSession implements SaslSession {
             result.accept(TicketFailures.refuse("the message is too long"));
             return;
         }
-        waiting = acceptor.queue()
-                .add(clientHost, "", () -> result.accept(server == null ? checkTicket(token) : proceed(server, token)));
+        if (server == null) {
+            waiting = acceptor.queue().add(clientHost, "", () -> result.accept(checkTicket(token)));
+        } else {
+            // The two steps after a valid ticket are a checksum each, and need not wait behind other clients' tickets.
+            result.accept(proceed(server, token));
+        }
     }
 
     private SaslStep checkTicket(byte[] token) {
