@@ -91,7 +91,8 @@ public final class HealthPoll {
             boolean isRefused = e.getCause() instanceof TidemarkException failure
                     && isRefusal(failure)
                     && failure.error() != ErrorCode.UNKNOWN_SERVER_ERROR;
-            boolean isSilent = view.handle((metadata, failure) -> failure != null).join();
+            boolean isSilent =
+                    view.handle((metadata, failure) -> failure != null).join();
             if (isRefused || isSilent) {
                 return List.of();
             }

@@ -1,6 +1,5 @@
 package io.tidemark.cli.mirror;
 
-import io.tidemark.model.BrokerStatus;
 import io.tidemark.cli.reassign.Arguments;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
@@ -10,6 +9,7 @@ import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.Seconds;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.model.mirror.MirrorLink;
 import io.tidemark.model.mirror.SourceTopics;
@@ -161,8 +161,7 @@ final class MirrorCreate implements Callable<Integer> {
         if (replicationFactor > usable) {
             throw session.failure(
                     ExitCode.FAILED,
-                    "the replication factor " + replicationFactor
-                            + " exceeds the number of brokers, " + usable,
+                    "the replication factor " + replicationFactor + " exceeds the number of brokers, " + usable,
                     "pass a lower --replication-factor, or start more brokers");
         }
     }

@@ -29,8 +29,12 @@ final class HealthPollTest {
 
     @Test
     void shouldSayWhyFindingsAreMissing() {
-        assertThat(HealthPoll.findings(VIEW, failedFuture(new TimeoutException())).toString()).contains("no response in time");
-        assertThat(HealthPoll.findings(VIEW, failedFuture(error(ErrorCode.THROTTLED))).toString()).contains("THROTTLED");
+        assertThat(HealthPoll.findings(VIEW, failedFuture(new TimeoutException()))
+                        .toString())
+                .contains("no response in time");
+        assertThat(HealthPoll.findings(VIEW, failedFuture(error(ErrorCode.THROTTLED)))
+                        .toString())
+                .contains("THROTTLED");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.tidemark.server.plain;
 
-import java.util.function.Consumer;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.metadata.MetadataCache;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Notices in this broker's own view when a topic is not what it was at the last publish, so that no record is partitioned or refused

@@ -1,12 +1,12 @@
 package io.tidemark.server.plain;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.metadata.MetadataCache;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
