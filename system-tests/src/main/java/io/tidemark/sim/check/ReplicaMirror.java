@@ -210,7 +210,7 @@ public final class ReplicaMirror {
     }
 
     /** Whether the offset is in the part of the log that has to be cut and fetched again. */
-    boolean isBehindDamage(long offset) {
+    public boolean isBehindDamage(long offset) {
         return offset >= damagedFrom && offset < logEnd();
     }
 

@@ -37,12 +37,16 @@ final class ProducerCheck {
         }
     }
 
-    /** A follower can append batches and delete them in one event. The checks then never see those in its log. */
+    /**
+     * The batches after the last one that the checks cannot see in the log. That is one with a flipped bit, or one that a follower has
+     * appended and deleted in one event.
+     */
     private static Deque<BatchMark> seenWithoutGap(ReplicaMirror replica) {
         Deque<BatchMark> seen = new ArrayDeque<>();
         for (BatchMark batch : replica.batches()) {
             boolean followsGap = !seen.isEmpty() && seen.getLast().lastOffset() + 1 < batch.baseOffset();
-            if (followsGap && batch.baseOffset() <= replica.startOffset()) {
+            long previous = batch.baseOffset() - 1;
+            if (followsGap && (previous < replica.startOffset() || replica.isBehindDamage(previous))) {
                 seen.clear();
             }
             seen.add(batch);
