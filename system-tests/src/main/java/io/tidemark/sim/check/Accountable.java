@@ -299,6 +299,8 @@ final class Accountable {
         forgottenStates.clear();
         recordIsStale = false;
         recorded(state);
+        // An adoption counts partition epochs from the start, so forgotten states would seem to follow it.
+        states.removeIf(earlier -> earlier.partitionEpoch() > state.partitionEpoch());
     }
 
     private static boolean isHeldBy(long brokers, BatchMark batch, BiPredicate<Integer, BatchMark> holds) {
