@@ -1,5 +1,7 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.plan.SimPlan;
+import io.tidemark.sim.plan.DiskFault;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Finding;
@@ -39,17 +41,23 @@ final class AbsenceFinale {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int SHORT_WAIT_MS = 200;
 
+    /** After a pass has met a full disk, the cleaner leaves that log alone for so long (docs/operations.md). */
+    private static final Duration CLEANER_PAUSE = Duration.ofMinutes(1);
+
     /** Several lag times: a replica that may empty its log has done so by then. */
     private static final Duration WATCHED = Duration.ofSeconds(2);
 
     private final SimCluster cluster;
     private final DeletionWorkload workload;
     private final RecopyOperator operator;
+    private final Duration cleaningLimit;
 
-    AbsenceFinale(SimCluster cluster, DeletionWorkload workload, RecopyOperator operator) {
+    AbsenceFinale(SimCluster cluster, DeletionWorkload workload, RecopyOperator operator, SimPlan plan) {
         this.cluster = cluster;
         this.workload = workload;
         this.operator = operator;
+        boolean fillsDisk = plan.faults().stream().anyMatch(timed -> timed.fault() instanceof DiskFault.DiskFull);
+        this.cleaningLimit = fillsDisk ? LIMIT.plus(CLEANER_PAUSE) : LIMIT;
     }
 
     void play(Finale finale) {
@@ -201,7 +209,8 @@ final class AbsenceFinale {
         repeat(
                 () -> workload.put("kept"),
                 "the tombstone is forgotten",
-                () -> log.deletions().forgottenBelow() > end);
+                () -> log.deletions().forgottenBelow() > end,
+                cleaningLimit);
     }
 
     private void bringBack(int follower) {
@@ -247,8 +256,12 @@ final class AbsenceFinale {
     }
 
     private void repeat(Runnable action, String what, BooleanSupplier condition) {
+        repeat(action, what, condition, LIMIT);
+    }
+
+    private void repeat(Runnable action, String what, BooleanSupplier condition, Duration limit) {
         Cancellable timer = cluster.world().scheduler().scheduleEvery(STEP, action);
-        cluster.await(what, condition, LIMIT);
+        cluster.await(what, condition, limit);
         timer.cancel();
     }
 

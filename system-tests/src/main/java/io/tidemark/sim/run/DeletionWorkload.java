@@ -302,7 +302,7 @@ final class DeletionWorkload {
         if (plan.members().isEmpty()
                 && plan.transactions().isEmpty()
                 && plan.tiering().isEmpty()) {
-            new AbsenceFinale(cluster, this, operator).play(deletions.finale());
+            new AbsenceFinale(cluster, this, operator, plan).play(deletions.finale());
         }
     }
 }
