@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 /**
  * Where a move of the autopilot ends when a new replica is in sync but the whole target is not (I21). Going back would delete a good copy
  * just when another has failed. If [1,2,3] is becoming [1,2,4] and 2 dies, the move ends on [1,2,4] if 3 is out of sync, else on [1,3,4].
+ *
+ * <p>A rebuild may have put its new replica into a rack that is already used. If the old one has returned to the in-sync set, it stays (A4).
  */
 final class BestReplicas {
     private BestReplicas() {}
@@ -29,13 +31,13 @@ final class BestReplicas {
                 .toList();
         // The sort is stable, so the target wins ties. A partial copy comes last: once it is kept, nothing throttles
         // it.
-        List<Integer> best = Stream.concat(move.to().stream(), move.removing().stream())
+        List<Integer> ranked = Stream.concat(move.to().stream(), move.removing().stream())
                 .sorted(Comparator.comparing((Integer id) -> !inSync.contains(id))
                         .thenComparing(id -> !countedOn.contains(id))
                         .thenComparing(state::isCatchingUp)
                         .thenComparing(id -> hasSuccessor(move, id, inSync)))
-                .limit(move.to().size())
                 .toList();
+        List<Integer> best = keepingRacks(view, move, ranked, inSync);
         if (Collections.disjoint(inSync, move.adding()) || !(best.containsAll(countedOn) || inSync.containsAll(best))) {
             return Optional.empty();
         }
@@ -44,6 +46,17 @@ final class BestReplicas {
         List<Integer> replicas = new ArrayList<>(move.to());
         replicas.replaceAll(id -> best.contains(id) ? id : standIns.next());
         return Optional.of(List.copyOf(replicas));
+    }
+
+    /** The first of the ranked replicas, unless those are in sync in fewer racks than the origin's, which then go first. */
+    private static List<Integer> keepingRacks(
+            BrokerView view, PartitionMove move, List<Integer> ranked, List<Integer> inSync) {
+        List<Integer> first = ranked.subList(0, move.to().size());
+        List<Integer> ofOrigin = move.from().stream().filter(inSync::contains).toList();
+        if (view.countRacks(first.stream().filter(inSync::contains).toList()) >= view.countRacks(ofOrigin)) {
+            return first;
+        }
+        return Stream.concat(ofOrigin.stream(), ranked.stream()).distinct().limit(first.size()).toList();
     }
 
     /** A plan puts a new replica at the position of the one that it replaces, and often in its rack. */

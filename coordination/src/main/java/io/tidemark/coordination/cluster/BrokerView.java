@@ -1,5 +1,7 @@
 package io.tidemark.coordination.cluster;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
@@ -115,6 +117,15 @@ record BrokerView(ClusterState.Brokers brokers, SortedSet<Integer> restarted) {
     /** Whether the entry allows its broker to lead: the broker is live and the entry is valid. */
     boolean isElectable(Member entry) {
         return isLive(entry.brokerId()) && isValid(entry);
+    }
+
+    /** In how many racks those of the brokers are that are registered. */
+    long countRacks(List<Integer> brokerIds) {
+        return brokerIds.stream()
+                .flatMap(id -> Stream.ofNullable(brokers.registrations().get(id)))
+                .map(BrokerRegistration::rack)
+                .distinct()
+                .count();
     }
 
     /** Whether {@code brokerEpoch} is that of the broker's current registration. */

@@ -122,7 +122,8 @@ final class MoveSteps {
     }
 
     private Next withNewCopy(PartitionMove move, Mark mark, PartitionState state) {
-        boolean mayArrive = rebuild || inSync(state, move.to()) == move.to().size();
+        boolean isTargetInSync = inSync(state, move.to()) == move.to().size();
+        boolean mayArrive = rebuild || isTargetInSync;
         String obstacle = mark == Mark.CANCELLING
                 ? "acknowledged records may depend on replicas that are down"
                 : obstacle(state, move.to());
@@ -133,7 +134,7 @@ final class MoveSteps {
         }
         return ending.filter(best -> mark == Mark.CANCELLING || (mayArrive && best.equals(move.to())))
                 .map(best -> new Next(Action.COMPLETE, "", best))
-                .orElse(new Next(Action.COPY, obstacle));
+                .orElse(new Next(Action.COPY, isTargetInSync ? "its target is in fewer racks than its origin" : obstacle));
     }
 
     /** Below min ISR the replicas that are down stay eligible, so none of them is dropped. */

@@ -78,6 +78,31 @@ final class AutopilotMovesTest {
         assertThat(other.moves.partition(0).replicas()).isEqualTo(ids("124"));
     }
 
+    // A4. Fails if: BestReplicas ignores racks.
+    @ParameterizedTest
+    @CsvSource({"r1, 1234, 123", "r3, 124, 124", "r4, 124, 124"})
+    void shouldKeepAReturnedReplicaIfItsSuccessorAddsNoRack(String rackOfNew, String whenInSync, String whenCancelled) {
+        register(1, "r1", cluster.node(1).brokerEpoch());
+        register(2, "r2", cluster.node(2).brokerEpoch());
+        register(4, rackOfNew, cluster.node(4).brokerEpoch());
+        long epochOfGone = cluster.node(3).brokerEpoch();
+        pilot.loseForGood(3);
+        assertThat(pilot.start(Duty.REBUILD, "124")).isEmpty();
+        register(3, "r3", epochOfGone);
+
+        moves.inSync(0, ids("1234"));
+        assertThat(moves.partition(0).replicas()).isEqualTo(ids(whenInSync));
+
+        pilot.order(1, new AutopilotOrder.Cancel("r", List.of(ClusterFixture.PARTITION)));
+        moves.delete(0);
+        assertThat(moves.partition(0).replicas()).isEqualTo(ids(whenCancelled));
+        assertThat(moves.status().state().hasEnded()).isTrue();
+    }
+
+    private void register(int broker, String rack, long continues) {
+        cluster.register(cluster.registration(broker, 1, continues).toBuilder().rack(rack).build());
+    }
+
     // I21. Fails if: MoveSteps reverts a move of the autopilot whose new replica is in sync.
     @ParameterizedTest
     @CsvSource({"124, 13, 123", "124, 134, 134", "124, 14, 124", "145, 14, 143", "145, 1234, 143", "145, 124, 142"})

@@ -103,7 +103,9 @@ final class DecisionChecks {
                 .orElseThrow();
         boolean autopilots = before.reassignments().values().stream()
                 .anyMatch(each -> each.isAutopilots() && each.openMoves().contains(move));
-        if (autopilots && move.adding().stream().anyMatch(old::inIsr)) {
+        if (autopilots && old.isrIds().containsAll(move.from()) && racks(before, move.from()) > racks(before, move.to())) {
+            assertThat(now.replicas()).as("A4: the origin's racks stay").containsAll(move.from());
+        } else if (autopilots && move.adding().stream().anyMatch(old::inIsr)) {
             assertThat(now.replicas()).hasSameSizeAs(move.to()).containsAnyElementsOf(move.adding());
             if (!old.isrIds().containsAll(now.replicas())) {
                 assertThat(now.replicas()).containsAll(old.isrIds());
@@ -113,6 +115,13 @@ final class DecisionChecks {
             assertThat(now.replicas()).isEqualTo(move.to());
             assertThat(old.isrIds()).containsAll(move.to());
         }
+    }
+
+    private static long racks(ClusterState state, List<Integer> brokers) {
+        return brokers.stream()
+                .map(id -> state.incarnations().get(id).registration().rack())
+                .distinct()
+                .count();
     }
 
     private static void checkLeader(ClusterState next, PartitionState old, PartitionState now) {
