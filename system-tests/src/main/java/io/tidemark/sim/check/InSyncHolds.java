@@ -1,5 +1,8 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.sim.excuse.Excuses;
+import io.tidemark.sim.excuse.Excuse;
+import java.util.function.LongSupplier;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
@@ -17,6 +20,16 @@ import java.util.Optional;
  */
 final class InSyncHolds implements Invariant {
     private final Map<TopicPartition, Map<Integer, HeldBatches>> held = new LinkedHashMap<>();
+    private final Map<TopicPartition, LongSupplier> tierEnds = new LinkedHashMap<>();
+    private final Excuses excuses;
+
+    InSyncHolds(Excuses excuses) {
+        this.excuses = excuses;
+    }
+
+    void tiered(TopicPartition partition, LongSupplier tierEnd) {
+        tierEnds.put(partition, tierEnd);
+    }
 
     @Override
     public String name() {
@@ -58,7 +71,7 @@ final class InSyncHolds implements Invariant {
         Optional<BatchMark> missing = held.computeIfAbsent(partition, unseen -> new LinkedHashMap<>())
                 .computeIfAbsent(member.brokerId(), unseen -> new HeldBatches())
                 .firstMissing(mirror, committed, state.mirror().startOffset());
-        if (missing.isPresent()) {
+        if (missing.isPresent() && !excusesRestart(state, mirror, committed)) {
             throw new Violation(
                     name(),
                     "I6: broker " + member + " is " + role + " in " + state + " without the committed "
@@ -66,6 +79,20 @@ final class InSyncHolds implements Invariant {
                             + missing.get().epoch() + ", its log ends at "
                             + mirror.end());
         }
+    }
+
+    /**
+     * After a loss, a replica restarts at its tier's end before it leads (R4), and a crash in that may leave it empty. {@link LeaderHolds}
+     * sees that the restart is repeated.
+     */
+    private boolean excusesRestart(PartitionState state, ReplicaMirror replica, Accountable committed) {
+        LongSupplier tierEnd = tierEnds.get(state.partition());
+        return excuses.useIf(
+                Excuse.INTERRUPTED_RESTART,
+                tierEnd != null
+                        && state.tier().lossEpoch() >= 0
+                        && replica.batches().isEmpty()
+                        && new HeldBatches().firstMissing(replica, committed, tierEnd.getAsLong()).isEmpty());
     }
 
     private static boolean isValid(Look look, Member member) {

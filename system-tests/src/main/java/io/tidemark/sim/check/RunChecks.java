@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import java.util.function.LongSupplier;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
@@ -43,6 +44,7 @@ public final class RunChecks {
     private final SortedMap<TopicPartition, SortedMap<Long, String>> acked = new TreeMap<>();
     private final Look.History history;
     private final OneLeader oneLeader = new OneLeader(this::isCeilingUnknown, excuses);
+    private final InSyncHolds inSyncHolds = new InSyncHolds(excuses);
     private final List<Invariant> invariants;
     private final SortedSet<Integer> witnesses = new TreeSet<>();
     private final SortedSet<Integer> wiped = new TreeSet<>();
@@ -84,7 +86,7 @@ public final class RunChecks {
         all.add(new CommittedOnce());
         if (settings.truncation() == TruncationMode.LEADER_EPOCH) {
             // The other mode breaks it at each change of a leader; what that costs is seen at the election.
-            all.add(new InSyncHolds());
+            all.add(inSyncHolds);
         }
         all.add(new LeaderHolds());
         all.add(new AckedByEnough(settings.flushMode()));
@@ -226,6 +228,11 @@ public final class RunChecks {
     public void tierPrevails(
             TopicPartition partition, int divergedEpoch, int leaderEpoch, Predicate<BatchMark> isTiered) {
         Objects.requireNonNull(accountable.get(partition)).tierPrevails(divergedEpoch, leaderEpoch, isTiered);
+    }
+
+    /** Says where the partition's objects in the bucket end. */
+    public void tiered(TopicPartition partition, LongSupplier tierEnd) {
+        inSyncHolds.tiered(partition, tierEnd);
     }
 
     /** Whether ZooKeeper was ever restored. */

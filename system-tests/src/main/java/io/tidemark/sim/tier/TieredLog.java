@@ -69,6 +69,7 @@ final class TieredLog {
                 oracle,
                 counts,
                 cluster.checks().excuses());
+        cluster.checks().tiered(partition, stored::coveredEnd);
     }
 
     TopicPartition partition() {

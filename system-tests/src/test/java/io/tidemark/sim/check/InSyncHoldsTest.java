@@ -1,5 +1,6 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.sim.excuse.Excuses;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class InSyncHoldsTest {
     private final CheckRig rig = new CheckRig();
     private final PartitionState state = CheckRig.state(1, 0, 0, 1, 2);
-    private final InSyncHolds invariant = new InSyncHolds();
+    private final InSyncHolds invariant = new InSyncHolds(new Excuses());
 
     @BeforeEach
     void allButTheThirdHaveOne() {
