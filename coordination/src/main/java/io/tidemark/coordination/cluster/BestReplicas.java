@@ -56,7 +56,10 @@ final class BestReplicas {
         if (view.countRacks(first.stream().filter(inSync::contains).toList()) >= view.countRacks(ofOrigin)) {
             return first;
         }
-        return Stream.concat(ofOrigin.stream(), ranked.stream()).distinct().limit(first.size()).toList();
+        return Stream.concat(ofOrigin.stream(), ranked.stream())
+                .distinct()
+                .limit(first.size())
+                .toList();
     }
 
     /** A plan puts a new replica at the position of the one that it replaces, and often in its rack. */

@@ -1,14 +1,14 @@
 package io.tidemark.coordination.cluster;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.tidemark.coordination.internal.StoreReport;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

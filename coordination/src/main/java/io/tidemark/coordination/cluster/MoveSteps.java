@@ -134,7 +134,8 @@ final class MoveSteps {
         }
         return ending.filter(best -> mark == Mark.CANCELLING || (mayArrive && best.equals(move.to())))
                 .map(best -> new Next(Action.COMPLETE, "", best))
-                .orElse(new Next(Action.COPY, isTargetInSync ? "its target is in fewer racks than its origin" : obstacle));
+                .orElse(new Next(
+                        Action.COPY, isTargetInSync ? "its target is in fewer racks than its origin" : obstacle));
     }
 
     /** Below min ISR the replicas that are down stay eligible, so none of them is dropped. */

@@ -100,7 +100,9 @@ final class AutopilotMovesTest {
     }
 
     private void register(int broker, String rack, long continues) {
-        cluster.register(cluster.registration(broker, 1, continues).toBuilder().rack(rack).build());
+        cluster.register(cluster.registration(broker, 1, continues).toBuilder()
+                .rack(rack)
+                .build());
     }
 
     // I21. Fails if: MoveSteps reverts a move of the autopilot whose new replica is in sync.

@@ -103,7 +103,9 @@ final class DecisionChecks {
                 .orElseThrow();
         boolean autopilots = before.reassignments().values().stream()
                 .anyMatch(each -> each.isAutopilots() && each.openMoves().contains(move));
-        if (autopilots && old.isrIds().containsAll(move.from()) && racks(before, move.from()) > racks(before, move.to())) {
+        if (autopilots
+                && old.isrIds().containsAll(move.from())
+                && racks(before, move.from()) > racks(before, move.to())) {
             assertThat(now.replicas()).as("A4: the origin's racks stay").containsAll(move.from());
         } else if (autopilots && move.adding().stream().anyMatch(old::inIsr)) {
             assertThat(now.replicas()).hasSameSizeAs(move.to()).containsAnyElementsOf(move.adding());

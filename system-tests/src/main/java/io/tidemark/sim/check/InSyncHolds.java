@@ -1,15 +1,15 @@
 package io.tidemark.sim.check;
 
-import io.tidemark.sim.excuse.Excuses;
-import io.tidemark.sim.excuse.Excuse;
-import java.util.function.LongSupplier;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Every valid member of the ISR that ZooKeeper records, and every valid eligible member, holds all that was ever committed (I6, I7,
@@ -92,7 +92,9 @@ final class InSyncHolds implements Invariant {
                 tierEnd != null
                         && state.tier().lossEpoch() >= 0
                         && replica.batches().isEmpty()
-                        && new HeldBatches().firstMissing(replica, committed, tierEnd.getAsLong()).isEmpty());
+                        && new HeldBatches()
+                                .firstMissing(replica, committed, tierEnd.getAsLong())
+                                .isEmpty());
     }
 
     private static boolean isValid(Look look, Member member) {

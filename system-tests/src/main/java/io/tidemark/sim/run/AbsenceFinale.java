@@ -1,7 +1,5 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.plan.SimPlan;
-import io.tidemark.sim.plan.DiskFault;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Finding;
@@ -16,7 +14,9 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.Violation;
+import io.tidemark.sim.plan.DiskFault;
 import io.tidemark.sim.plan.OperatorRequest.Deletions.Finale;
+import io.tidemark.sim.plan.SimPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
