@@ -1,5 +1,8 @@
 package io.tidemark.sim.check;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.model.TierState;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +18,8 @@ import org.junit.jupiter.api.Test;
 final class InSyncHoldsTest {
     private final CheckRig rig = new CheckRig();
     private final PartitionState state = CheckRig.state(1, 0, 0, 1, 2);
-    private final InSyncHolds invariant = new InSyncHolds(new Excuses());
+    private final Excuses excuses = new Excuses();
+    private final InSyncHolds invariant = new InSyncHolds(excuses);
 
     @BeforeEach
     void allButTheThirdHaveOne() {
@@ -62,6 +66,20 @@ final class InSyncHoldsTest {
     void shouldFindThatAMemberCutsACommittedRecord() {
         rig.replica(2).cutTo(0).shows(state, Role.FOLLOWER, 0);
 
+        refuses("2#1 is in sync");
+    }
+
+    @Test
+    void shouldExcuseAnEmptyLogOnlyAfterALossAndBelowTheTierEnd() {
+        invariant.tiered(state.partition(), () -> 1);
+        rig.replica(2).cutTo(0).shows(state, Role.FOLLOWER, 0);
+        refuses("2#1 is in sync");
+
+        rig.record(CheckRig.state(1, 1, 1, 1, 2).withTier(new TierState(1, 1)));
+        accepts();
+        assertThat(excuses.used()).containsExactly(Excuse.INTERRUPTED_RESTART);
+
+        invariant.tiered(state.partition(), () -> 0);
         refuses("2#1 is in sync");
     }
 
