@@ -1,15 +1,15 @@
 package io.tidemark.sim.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import io.tidemark.sim.excuse.Excuse;
-import io.tidemark.model.TierState;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TierState;
 import io.tidemark.replication.partition.PartitionView.Role;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.excuse.Excuses;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
