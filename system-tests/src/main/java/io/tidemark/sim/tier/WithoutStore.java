@@ -1,6 +1,8 @@
 package io.tidemark.sim.tier;
 
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.model.AutopilotStatus.Duty;
+import io.tidemark.model.AutopilotStatus.Mode;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
@@ -11,6 +13,7 @@ import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimStore;
+import io.tidemark.sim.autopilot.AutopilotSwitch;
 import io.tidemark.sim.client.Racks;
 import io.tidemark.sim.plan.TierPlan;
 import java.time.Duration;
@@ -168,6 +171,13 @@ final class WithoutStore {
 
     /** An outage for all changes no leader. One for the leader alone changes it once, preferred elections or not, and uploads go on. */
     void handOver(TopicPartition partition) {
+        // A move has an election of its own, and the autopilot cannot hold one for an outage that no broker has noticed
+        // yet.
+        Mode mode = AutopilotSwitch.recordedMode(cluster);
+        setMode(Mode.ADVISE);
+        steps.await(
+                partition + " is still being moved",
+                () -> !steps.recorded(partition).movement().isUnderWay());
         new Reassigner(cluster).endDrains();
         cluster.run(cluster.settings().unresponsiveTimeout());
         steps.write(partition);
@@ -178,6 +188,10 @@ final class WithoutStore {
         Runnable endForAll = store.fail(kind, OptionalInt.empty());
         steps.write(partition);
         cluster.run(NOTICED_WITHIN);
+        if (mode.runs(Duty.RACKS)) {
+            setMode(mode);
+            cluster.run(NOTICED_WITHIN);
+        }
         requireElections(before, 0, "while the store fails for all");
         endForAll.run();
         steps.await(
@@ -192,6 +206,16 @@ final class WithoutStore {
         }
         requireElections(before, 1, "while the store fails for broker " + before.leader());
         endForLeader.run();
+    }
+
+    private void setMode(Mode mode) {
+        steps.await("the autopilot's mode is not " + mode, () -> {
+            boolean isSet = AutopilotSwitch.recordedMode(cluster) == mode;
+            if (!isSet) {
+                AutopilotSwitch.askFor(cluster, mode);
+            }
+            return isSet;
+        });
     }
 
     private void requireElections(PartitionState before, int expected, String when) {
