@@ -32,6 +32,9 @@ public final class SimZooKeeperClient implements ZkSession {
     private final SimZooKeeperLink toServer;
     private final SimZooKeeperLink toClient;
     private final ArrayDeque<Request<?>> outstanding = new ArrayDeque<>();
+    /** Fail the requests that were made between an expiry and its notice. */
+    private final List<Runnable> lateFailures = new ArrayList<>();
+
     private final List<Runnable> inbox = new ArrayList<>();
     private final List<Consumer<State>> listeners = new ArrayList<>();
 
@@ -43,6 +46,7 @@ public final class SimZooKeeperClient implements ZkSession {
     private boolean killed;
     private boolean paused;
     private boolean loseReply;
+    private int untoldExpiries;
     /** Counts connections: what belongs to an earlier one is ignored. */
     private int connection;
 
@@ -376,6 +380,7 @@ public final class SimZooKeeperClient implements ZkSession {
     private void loseSession() {
         connected = false;
         session = 0;
+        untoldExpiries++;
         failOutstanding(Kind.SESSION_EXPIRED);
         tell(State.EXPIRED, toldSession);
         attempt();
@@ -385,6 +390,10 @@ public final class SimZooKeeperClient implements ZkSession {
         if (closed || !wasConnected) {
             Kind kind = closed ? Kind.SESSION_EXPIRED : Kind.CONNECTION_LOST;
             loop.execute(() -> answer.accept(ZkResult.failed(kind)));
+            return;
+        }
+        if (untoldExpiries > 0) {
+            lateFailures.add(() -> answer.accept(ZkResult.failed(Kind.SESSION_EXPIRED)));
             return;
         }
         Request<T> request = new Request<>(operation, answer);
@@ -413,6 +422,12 @@ public final class SimZooKeeperClient implements ZkSession {
 
     private void tell(State next, long sessionNow) {
         loop.execute(() -> {
+            if (next == State.EXPIRED) {
+                untoldExpiries--;
+                List<Runnable> due = List.copyOf(lateFailures);
+                lateFailures.clear();
+                due.forEach(Runnable::run);
+            }
             state = next;
             toldSession = sessionNow;
             List.copyOf(listeners).forEach(listener -> listener.accept(next));

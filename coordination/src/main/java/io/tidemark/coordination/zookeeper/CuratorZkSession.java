@@ -48,6 +48,9 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     private State state = State.SUSPENDED;
     private boolean chrootReady;
     private boolean closed;
+    /** Expiries that the listeners are yet to hear of. After a stall of the loop, other tasks run in between. */
+    private int untoldExpiries;
+
     private volatile long sessionId;
 
     private CuratorZkSession(ZkSettings settings, EventLoop loop) {
@@ -324,7 +327,11 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
 
     private void onExpired() {
         cancelGiveUp();
-        answers.failAll(Kind.SESSION_EXPIRED);
+        untoldExpiries++;
+        loop.execute(() -> {
+            untoldExpiries--;
+            answers.failAll(Kind.SESSION_EXPIRED);
+        });
         LOG.warn("ZooKeeper session 0x{} expired", Long.toHexString(sessionId));
         tell(State.EXPIRED);
     }
@@ -343,6 +350,10 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     private <T> void submit(Consumer<ZkResult<T>> answer, BiConsumer<ZooKeeper, Slot<T>> call) {
         onLoop(() -> {
             Slot<T> slot = answers.open(answer);
+            if (untoldExpiries > 0) {
+                // The caller still counts on the old session, so onExpired fails this with that session's requests.
+                return;
+            }
             ZooKeeper handle = current;
             if (closed || !chrootReady || handle == null) {
                 reply(slot, ZkResult.failed(closed ? Kind.SESSION_EXPIRED : Kind.CONNECTION_LOST));

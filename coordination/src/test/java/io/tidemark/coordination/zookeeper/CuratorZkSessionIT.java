@@ -9,8 +9,10 @@ import io.tidemark.coordination.zookeeper.ZkSession.State;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.core.metrics.LoopMetrics;
 import io.tidemark.core.runtime.SystemEventLoops;
+import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.SystemClock;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +98,43 @@ final class CuratorZkSessionIT {
         assertThat(session.sessionId()).isEqualTo(id);
         ZkResult<ZkStat> stat = ask(a -> session.exists("/e", ZkWatch.NONE, a));
         assertThat(stat.value().ephemeralOwner()).isEqualTo(id);
+    }
+
+    @Test
+    void shouldNotWriteInTheNextSessionForACallerThatHasNotHeardOfTheExpiry() throws Exception {
+        // given a loop that stalls through the disconnect, the expiry, the new handle and its connect
+        AtomicInteger queued = new AtomicInteger();
+        CuratorZkSession session = CuratorZkSession.open(
+                ZkSettings.plain("127.0.0.1:" + server.port(), SESSION_TIMEOUT), countingTasks(queued));
+        sessions.add(session);
+        long id = connected(session).sessionId();
+        CompletableFuture<Void> stall = new CompletableFuture<>();
+        CompletableFuture<ZkResult<ZkStat>> late = new CompletableFuture<>();
+        created(session, "/early", "", CreateMode.PERSISTENT);
+        loop.execute(stall::join);
+        try {
+            queued.set(0);
+            server.expire(id);
+            await().atMost(Duration.ofSeconds(30)).until(() -> queued.get() >= 4);
+
+            // when
+            session.create("/late", "", CreateMode.PERSISTENT, late::complete);
+        } finally {
+            stall.complete(null);
+        }
+
+        // then
+        assertThat(late.get(20, TimeUnit.SECONDS).kind()).isEqualTo(ZkResult.Kind.SESSION_EXPIRED);
+        await().atMost(Duration.ofSeconds(20)).until(() -> session.sessionId() != id);
+        created(session, "/late", "", CreateMode.PERSISTENT);
+    }
+
+    private EventLoop countingTasks(AtomicInteger count) {
+        return (EventLoop) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EventLoop.class}, (proxy, method, arguments) -> {
+                    count.addAndGet(method.getName().equals("execute") ? 1 : 0);
+                    return method.invoke(loop, arguments);
+                });
     }
 
     /** The session is so long that the client's own timeout cannot pass the test. */

@@ -171,8 +171,7 @@ final class WithoutStore {
 
     /** An outage for all changes no leader. One for the leader alone changes it once, preferred elections or not, and uploads go on. */
     void handOver(TopicPartition partition) {
-        // A move has an election of its own, and the autopilot cannot hold one for an outage that no broker has noticed
-        // yet.
+        // A move has an election of its own, and the autopilot holds none until a broker has noticed the outage.
         Mode mode = AutopilotSwitch.recordedMode(cluster);
         setMode(Mode.ADVISE);
         steps.await(
