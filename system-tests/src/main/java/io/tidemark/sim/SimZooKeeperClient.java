@@ -423,15 +423,21 @@ public final class SimZooKeeperClient implements ZkSession {
     private void tell(State next, long sessionNow) {
         loop.execute(() -> {
             if (next == State.EXPIRED) {
+                takeLateFailures().forEach(Runnable::run);
+                // What those callbacks have asked in turn.
+                takeLateFailures().forEach(loop::execute);
                 untoldExpiries--;
-                List<Runnable> due = List.copyOf(lateFailures);
-                lateFailures.clear();
-                due.forEach(Runnable::run);
             }
             state = next;
             toldSession = sessionNow;
             List.copyOf(listeners).forEach(listener -> listener.accept(next));
         });
+    }
+
+    private List<Runnable> takeLateFailures() {
+        List<Runnable> due = List.copyOf(lateFailures);
+        lateFailures.clear();
+        return due;
     }
 
     private void whenCurrent(int of, Runnable event) {

@@ -262,6 +262,36 @@ abstract class ZkSessionContract {
         assertThat(told).doesNotContain("watch");
     }
 
+    @Test
+    void shouldNotSendARetryInTheNextSessionBeforeTheExpiryIsTold() {
+        ZkSession session = connected();
+        List<State> told = new CopyOnWriteArrayList<>();
+        AtomicReference<Kind> last = new AtomicReference<>();
+        session.onState(state -> {
+            told.add(state);
+            if (state == State.SUSPENDED) {
+                createUntil(session, () -> told.contains(State.EXPIRED), last::set);
+            }
+        });
+        until(() -> told.contains(State.CONNECTED));
+
+        expire(session.sessionId());
+        until(() -> last.get() != null && told.get(told.size() - 1) == State.CONNECTED);
+
+        assertThat(last).hasValue(Kind.SESSION_EXPIRED);
+        assertThat(exists(session, "/late").kind()).isEqualTo(Kind.NO_NODE);
+    }
+
+    private static void createUntil(ZkSession session, BooleanSupplier givesUp, Consumer<Kind> last) {
+        session.create("/late", "", CreateMode.PERSISTENT, result -> {
+            if (result.isOk() || givesUp.getAsBoolean()) {
+                last.accept(result.kind());
+            } else {
+                createUntil(session, givesUp, last);
+            }
+        });
+    }
+
     private ZkSession connected() {
         ZkSession session = open();
         List<State> states = Collections.synchronizedList(new ArrayList<>());

@@ -329,8 +329,11 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
         cancelGiveUp();
         untoldExpiries++;
         loop.execute(() -> {
-            untoldExpiries--;
-            answers.failAll(Kind.SESSION_EXPIRED);
+            try {
+                answers.failAll(Kind.SESSION_EXPIRED);
+            } finally {
+                untoldExpiries--;
+            }
         });
         LOG.warn("ZooKeeper session 0x{} expired", Long.toHexString(sessionId));
         tell(State.EXPIRED);
@@ -350,13 +353,11 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     private <T> void submit(Consumer<ZkResult<T>> answer, BiConsumer<ZooKeeper, Slot<T>> call) {
         onLoop(() -> {
             Slot<T> slot = answers.open(answer);
-            if (untoldExpiries > 0) {
-                // The caller still counts on the old session, so onExpired fails this with that session's requests.
-                return;
-            }
+            // A caller that has not heard of the expiry still counts on the old session.
+            boolean isOver = closed || untoldExpiries > 0;
             ZooKeeper handle = current;
-            if (closed || !chrootReady || handle == null) {
-                reply(slot, ZkResult.failed(closed ? Kind.SESSION_EXPIRED : Kind.CONNECTION_LOST));
+            if (isOver || !chrootReady || handle == null) {
+                reply(slot, ZkResult.failed(isOver ? Kind.SESSION_EXPIRED : Kind.CONNECTION_LOST));
                 return;
             }
             try {

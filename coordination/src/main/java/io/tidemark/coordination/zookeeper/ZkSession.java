@@ -11,8 +11,8 @@ import java.util.function.Consumer;
  * answer is given exactly once, on the loop that the session was made for and never inside the call, also after a loss
  * (then {@link ZkResult.Kind#CONNECTION_LOST}: the operation may or may not have been done; or {@link
  * ZkResult.Kind#SESSION_EXPIRED}: it was not done, or it was done in a session that is over). Whatever was asked of a
- * session is answered before {@link State#EXPIRED} is told. That includes what is asked after the expiry, until those answers begin.
- * Callable from any thread.
+ * session is answered before {@link State#EXPIRED} is told. Nothing that is asked before that notice is sent in the next
+ * session; only a request that one of those last answers makes can fail after the notice. Callable from any thread.
  */
 public interface ZkSession {
     /** Creates a node; parents must exist. */

@@ -117,8 +117,12 @@ final class CuratorZkSessionIT {
             server.expire(id);
             await().atMost(Duration.ofSeconds(30)).until(() -> queued.get() >= 4);
 
-            // when
-            session.create("/late", "", CreateMode.PERSISTENT, late::complete);
+            // when a request is made, and repeated by its callback
+            session.create(
+                    "/late",
+                    "",
+                    CreateMode.PERSISTENT,
+                    first -> session.create("/late", "", CreateMode.PERSISTENT, late::complete));
         } finally {
             stall.complete(null);
         }
