@@ -92,6 +92,8 @@ final class AutopilotMovesTest {
 
         moves.inSync(0, ids("1234"));
         assertThat(moves.partition(0).replicas()).isEqualTo(ids(whenInSync));
+        assertThat(moves.status().moves().get(0).reason().contains("fewer racks"))
+                .isEqualTo(!whenInSync.equals(whenCancelled));
 
         pilot.order(1, new AutopilotOrder.Cancel("r", List.of(ClusterFixture.PARTITION)));
         moves.delete(0);
