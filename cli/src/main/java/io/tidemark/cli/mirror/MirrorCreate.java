@@ -155,6 +155,9 @@ final class MirrorCreate implements Callable<Integer> {
      * drained count, since the link creates its topics once they are back.
      */
     private void requireEnoughBrokers(MirrorSession session) {
+        if (replicationFactor == 0) {
+            return;
+        }
         long usable = session.answer(session.admin().describeBrokers()).stream()
                 .filter(broker -> broker.state() != BrokerStatus.State.REMOVED && !broker.emptied())
                 .count();
