@@ -160,14 +160,11 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
         List<ProposeIsrResponse> results = outcome instanceof Forwarded.Answered<ProposeIsrsResponse> answered
                 ? answered.message().getResultsList()
                 : List.of();
-        String reason = outcome instanceof Forwarded.Unknown<ProposeIsrsResponse> unknown
-                ? unknown.reason()
-                : "the controller sent " + results.size() + " results for " + batch.size() + " proposals";
         RuntimeException failure = null;
         for (int i = 0; i < batch.size(); i++) {
             Forwarded<ProposeIsrResponse> result = results.size() == batch.size()
                     ? new Forwarded.Answered<>(results.get(i))
-                    : new Forwarded.Unknown<>(reason);
+                    : new Forwarded.Unknown<>(whyUnanswered(outcome, results.size(), batch.size()));
             try {
                 batch.get(i).answer().accept(result);
             } catch (RuntimeException e) {
@@ -181,6 +178,12 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
         if (failure != null) {
             throw failure;
         }
+    }
+
+    private static String whyUnanswered(Forwarded<ProposeIsrsResponse> outcome, int results, int proposals) {
+        return outcome instanceof Forwarded.Unknown<ProposeIsrsResponse> unknown
+                ? unknown.reason()
+                : "the controller sent " + results + " results for " + proposals + " proposals";
     }
 
     @Override
