@@ -125,6 +125,12 @@ public final class SimWorld {
         return true;
     }
 
+    /** Ends what the caller did outside any event with an event, so that the checks see it. No time passes. */
+    public void checkNow() {
+        scheduler.schedule(Duration.ZERO, () -> {});
+        step(clock.monotonicNs());
+    }
+
     /** Lets time pass, event by event. */
     public void run(Duration duration) {
         runUntil(Math.addExact(clock.monotonicNs(), duration.toNanos()));

@@ -100,6 +100,8 @@ final class FinaleSteps {
                     .produces()
                     .produce(new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, List.of(part)), results -> {});
         });
+        // With one replica nothing is left to wait for, and the next step may trim the batch.
+        cluster.world().checkNow();
         await(
                 "a record of " + partition + " is not replicated",
                 () -> recorded(partition).replicas().stream()
