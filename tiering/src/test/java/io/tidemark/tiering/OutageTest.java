@@ -160,6 +160,22 @@ final class OutageTest {
         assertThat(two.fetchFrom(one)).isInstanceOf(FollowerCount.Counted.class);
     }
 
+    // Fails if: a leader forgets with its first append where its log had ended
+    @Test
+    void shouldTakeBackAFollowerThatLacksOnlyWhatTheNewLeaderHasWritten() {
+        one.produce(10);
+        two.copy(one, 10);
+        outageAfter(0);
+        one.become(state(1, 1, -1, 1));
+        two.become(state(1, 1, -1, 1));
+
+        one.produce(2);
+        two.copy(one, 12);
+
+        assertThat(one.log().startOffset()).isEqualTo(10);
+        assertThat(two.log().end().offset()).isEqualTo(12);
+    }
+
     // R7. Fails if: the leader's point lacks the producer states
     @Test
     void shouldRestartAFollowerWithTheLeadersPoint() {

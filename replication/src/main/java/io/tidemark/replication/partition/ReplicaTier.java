@@ -36,6 +36,10 @@ public final class ReplicaTier {
     private volatile boolean hasHeldUpFollower;
     private volatile long requestedStart;
     private volatile long electedEnd;
+
+    /** The log's end when the role began; null once the log is truncated. */
+    private volatile @Nullable LogEnd inheritedEnd;
+
     private volatile TierTrust trust = TierTrust.FULL;
 
     /** As in the partition's state, of the known generation. */
@@ -251,10 +255,9 @@ public final class ReplicaTier {
 
     /** Whether the follower's last batch, which this log has evicted, is known to have been in it, with its epoch. */
     boolean confirms(FetchEntry entry) {
-        LogEnd end = log.end();
-        boolean isLevel = end.offset() == entry.fetchOffset() && end.lastEpoch() == entry.lastFetchedEpoch();
+        boolean isLevel = endsAt(entry, log.end()) || endsAt(entry, inheritedEnd);
         if (isTiered() && isLevel && rules.keeps(SafetyRule.LEVEL_FOLLOWER_NEEDS_NO_STORE)) {
-            // A log remembers its last epoch, so the followers of an idle partition need no store.
+            // A log remembers its last epoch, so the followers of a partition that was idle need no store.
             return true;
         }
         TierRange range = known.range();
@@ -263,6 +266,10 @@ public final class ReplicaTier {
                 && last >= range.startOffset()
                 && last < range.endOffset()
                 && epochs().epochAt(last) == entry.lastFetchedEpoch();
+    }
+
+    private static boolean endsAt(FetchEntry follower, @Nullable LogEnd end) {
+        return end != null && end.offset() == follower.fetchOffset() && end.lastEpoch() == follower.lastFetchedEpoch();
     }
 
     CatchUp catchUp(FetchEntry entry, boolean isMember, boolean isUnverified) {
@@ -314,6 +321,7 @@ public final class ReplicaTier {
     void begin(PartitionState state, boolean isLeader) {
         end();
         electedEnd = log.end().offset();
+        inheritedEnd = log.end();
         int generation = state.tier().generation();
         if (generation != known.generation()) {
             recordedStart = 0;
@@ -430,6 +438,7 @@ public final class ReplicaTier {
 
     /** A trim that no manifest has may have been one of the records that the log has lost now. */
     void onTruncated() {
+        inheritedEnd = null;
         if (isTiered()) {
             known = known.startingAt(recordedStart);
         }
