@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
 import io.tidemark.replication.partition.FollowerCount;
+import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.partition.OffsetLookup.Which;
 import io.tidemark.tiering.TierRig.Broker;
 import io.tidemark.tiering.TierRig.Controller;
@@ -78,6 +79,57 @@ final class LostObjectsTest {
 
         assertThat(one.log().startOffset()).isEqualTo(30);
         assertThat(one.consume(0)).isEqualTo(values(0, 30));
+    }
+
+    // Fails if: the earlier term's tier end allows eviction until the new tier is open
+    @Test
+    void shouldEvictNothingWhileItBeginsATierInPlaceOfALostOne() {
+        one.produce(30);
+        rig.settle();
+        rig.bucket.objects().clear();
+        one.failing = call -> call.startsWith("put") && !rig.storedMeta().isEmpty();
+        one.become(state(1, 1, -1, 1));
+        rig.settle();
+
+        one.evict();
+
+        assertThat(one.status().state()).isEqualTo(State.OPENING);
+        assertThat(one.log().startOffset()).isZero();
+
+        one.failing = call -> false;
+        rig.settle();
+        one.evict();
+
+        assertThat(one.log().startOffset()).isEqualTo(30);
+        assertThat(one.consume(0)).isEqualTo(values(0, 30));
+    }
+
+    // R6. Fails if: a search goes from the tier end to a later local start
+    @Test
+    void shouldNotSearchPastLostRecordsUntilTheyAreTrimmed() {
+        Map<String, byte[]> backup = new TreeMap<>(rig.bucket.objects());
+        evicted(30);
+        one.produce(3);
+        rig.bucket.objects().clear();
+        rig.bucket.objects().putAll(backup);
+        restart();
+
+        assertThat(firstByTime())
+                .isInstanceOfSatisfying(
+                        OffsetLookup.Refused.class,
+                        refused -> assertThat(refused.error()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE));
+
+        one.partition.deleteRecords(30);
+        rig.settle();
+
+        assertThat(firstByTime())
+                .isInstanceOfSatisfying(
+                        OffsetLookup.Found.class,
+                        found -> assertThat(found.offset()).isEqualTo(30));
+    }
+
+    private OffsetLookup firstByTime() {
+        return one.partition.consumerReads().lookupTime(0, -1, Isolation.READ_UNCOMMITTED, () -> true);
     }
 
     // Fails if: a leader that may have lost records begins a new tier

@@ -37,6 +37,10 @@ final class TimeSearcher {
             if (!(tiered instanceof TimeSearch.None)) {
                 return tiered;
             }
+            if (logStart < localStart && tierEndsBelow(Math.min(localStart, search.boundOffset()))) {
+                // The record may be among lost ones, which no consumer skips until they are trimmed (R5).
+                break;
+            }
             TimeSearch.Result local = log.search(search);
             // Otherwise neither search has seen what was evicted between them.
             if (log.startOffset() == localStart) {
@@ -44,6 +48,10 @@ final class TimeSearcher {
             }
         }
         return new TimeSearch.GivenUp();
+    }
+
+    private boolean tierEndsBelow(long offset) {
+        return tier.range().filter(range -> range.endOffset() < offset).isPresent();
     }
 
     /** The first of the records below the bound that have the largest timestamp. */

@@ -84,6 +84,9 @@ public final class TierWriter implements ManifestSource {
     /** The bucket has lost this writer's claim or manifest, which are to be put again. */
     private boolean mustRenew;
 
+    /** An attempt to open has found no manifest, so the tier end of earlier terms is void. */
+    private boolean hasMissedTier;
+
     /** @param state null if it stays what it is */
     private record Problem(@Nullable State state, String reason) {}
 
@@ -195,11 +198,13 @@ public final class TierWriter implements ManifestSource {
      * them (R5). So it is begun only if the local log has all that is not deleted.
      */
     private long startOfNewTier() {
+        if (!partition.tier().hasHadParts()) {
+            return partition.log().startOffset();
+        }
+        hasMissedTier = true;
+        updateTrust(nowNs());
         long localStart = partition.log().startOffset();
         long logStart = partition.tier().logStartOffset();
-        if (!partition.tier().hasHadParts()) {
-            return localStart;
-        }
         if (isWaiting() || logStart < localStart) {
             throw new StoreException(
                     StoreException.Kind.DAMAGED,
@@ -215,7 +220,8 @@ public final class TierWriter implements ManifestSource {
     private void updateTrust(long nowNs) {
         boolean isUnreadable = confirmed == null && failure != null && failure.state() == State.STUCK;
         boolean isRecorded = recorder.mayRelyOnParts(nowNs);
-        TierTrust next = isRecorded && !doubts.exist() ? TierTrust.FULL : TierTrust.DOUBTED;
+        boolean isDoubted = doubts.exist() || (confirmed == null && hasMissedTier);
+        TierTrust next = isRecorded && !isDoubted ? TierTrust.FULL : TierTrust.DOUBTED;
         if (isUnreadable || !doubts.losses().isEmpty()) {
             next = TierTrust.LOST;
         }
