@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** R5: what the bucket lacks is not taken for deleted. */
 final class LostObjectsTest {
@@ -81,13 +83,17 @@ final class LostObjectsTest {
         assertThat(one.consume(0)).isEqualTo(values(0, 30));
     }
 
-    // Fails if: the earlier term's tier end allows eviction until the new tier is open
-    @Test
-    void shouldEvictNothingWhileItBeginsATierInPlaceOfALostOne() {
+    // Fails if: the earlier term's tier end allows eviction until the tier is open
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEvictNothingWhileItOpensALostOrShorterTier(boolean isRolledBack) {
+        Map<String, byte[]> left = isRolledBack ? new TreeMap<>(rig.bucket.objects()) : Map.of();
         one.produce(30);
         rig.settle();
         rig.bucket.objects().clear();
-        one.failing = call -> call.startsWith("put") && !rig.storedMeta().isEmpty();
+        rig.bucket.objects().putAll(left);
+        // Only the claim is put.
+        one.failing = call -> call.startsWith("put") && rig.bucket.objects().size() > left.size();
         one.become(state(1, 1, -1, 1));
         rig.settle();
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,8 +105,9 @@ final class Committer {
      *
      * @param leastStart the copy starts there or higher
      * @param newStart where the tier begins if the bucket has none; throws if it must have one
+     * @param onEnd is told where the stored tier ends, before anything else is asked of the store; 0 if it has no manifest
      */
-    CompletableFuture<Commit> open(Manifest.Source source, long leastStart, LongSupplier newStart) {
+    CompletableFuture<Commit> open(Manifest.Source source, long leastStart, LongSupplier newStart, LongConsumer onEnd) {
         if (unconfirmed != null) {
             return publish(unconfirmed);
         }
@@ -113,8 +115,12 @@ final class Committer {
         return fence.claim()
                 .thenCompose(names -> TierObjects.headOf(names)
                         .map(objects::manifest)
-                        .orElseGet(() -> requireNoData(first, source, newStart)))
+                        .orElseGet(() -> {
+                            onEnd.accept(0);
+                            return requireNoData(first, source, newStart);
+                        }))
                 .thenCompose(head -> {
+                    onEnd.accept(head.closed() ? 0 : head.endOffset());
                     ManifestDraft copy = new ManifestDraft(
                             head.closed() ? Manifest.empty(first, newStart.getAsLong(), source) : head);
                     copy.startAt(leastStart);

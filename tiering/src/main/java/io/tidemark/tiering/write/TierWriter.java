@@ -84,8 +84,8 @@ public final class TierWriter implements ManifestSource {
     /** The bucket has lost this writer's claim or manifest, which are to be put again. */
     private boolean mustRenew;
 
-    /** An attempt to open has found no manifest, so the tier end of earlier terms is void. */
-    private boolean hasMissedTier;
+    /** An attempt to open has found less in the bucket than earlier terms had confirmed. */
+    private boolean hasFoundLess;
 
     /** @param state null if it stays what it is */
     private record Problem(@Nullable State state, String reason) {}
@@ -185,7 +185,7 @@ public final class TierWriter implements ManifestSource {
             // A leader that may have lost records must not give new ones the offsets of deleted ones.
             long leastStart = isWaiting() && keeps(SafetyRule.LOSS_KEEPS_RECORDED_START) ? recorder.startOffset() : 0;
             attempt(writers.commits
-                    .run(this, slot -> committer.open(source, leastStart, this::startOfNewTier))
+                    .run(this, slot -> committer.open(source, leastStart, this::startOfNewTier, this::onStoredEnd))
                     .thenCompose(this::continueLog));
         }
         if (isWanted || partition.tier().isWanted() || isWaiting()) {
@@ -198,13 +198,11 @@ public final class TierWriter implements ManifestSource {
      * them (R5). So it is begun only if the local log has all that is not deleted.
      */
     private long startOfNewTier() {
-        if (!partition.tier().hasHadParts()) {
-            return partition.log().startOffset();
-        }
-        hasMissedTier = true;
-        updateTrust(nowNs());
         long localStart = partition.log().startOffset();
         long logStart = partition.tier().logStartOffset();
+        if (!partition.tier().hasHadParts()) {
+            return localStart;
+        }
         if (isWaiting() || logStart < localStart) {
             throw new StoreException(
                     StoreException.Kind.DAMAGED,
@@ -217,10 +215,18 @@ public final class TierWriter implements ManifestSource {
         return localStart;
     }
 
+    /** Until the tier is open, the replicas would go on evicting up to the end that they knew before. */
+    private void onStoredEnd(long endOffset) {
+        if (endOffset < partition.tier().endOffset()) {
+            hasFoundLess = true;
+            updateTrust(nowNs());
+        }
+    }
+
     private void updateTrust(long nowNs) {
         boolean isUnreadable = confirmed == null && failure != null && failure.state() == State.STUCK;
         boolean isRecorded = recorder.mayRelyOnParts(nowNs);
-        boolean isDoubted = doubts.exist() || (confirmed == null && hasMissedTier);
+        boolean isDoubted = doubts.exist() || (confirmed == null && hasFoundLess);
         TierTrust next = isRecorded && !isDoubted ? TierTrust.FULL : TierTrust.DOUBTED;
         if (isUnreadable || !doubts.losses().isEmpty()) {
             next = TierTrust.LOST;
