@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +45,8 @@ public final class ReplicaMirror {
     private long forcedInEarlierLives;
     private int generation;
 
-    /** Base offset of the first batch in which a bit has turned, until the log is cut there. */
-    private long damagedFrom = Long.MAX_VALUE;
+    /** Base offsets of the batches in which a bit has turned, each until the log is cut there. */
+    private final SortedSet<Long> damagedBatches = new TreeSet<>();
 
     private boolean wasDamaged;
 
@@ -84,7 +86,7 @@ public final class ReplicaMirror {
         viewBefore = sameLife ? view : null;
         view = newView;
         logEnd = newEnd;
-        damagedFrom = newEnd.offset() <= damagedFrom ? Long.MAX_VALUE : damagedFrom;
+        damagedBatches.removeIf(offset -> offset >= newEnd.offset());
         state = now.state();
         processNonce = nonce;
         if (!sameLife || now.truncations() != truncations) {
@@ -164,14 +166,14 @@ public final class ReplicaMirror {
         batches.clear();
         latestByKey.clear();
         forcedInEarlierLives = 0;
-        damagedFrom = Long.MAX_VALUE;
+        damagedBatches.clear();
         tornAt = NONE;
         generation++;
     }
 
     /** A bit has turned in the batch that begins there. */
     void damaged(long baseOffset) {
-        damagedFrom = Math.min(damagedFrom, baseOffset);
+        damagedBatches.add(baseOffset);
         wasDamaged = true;
     }
 
@@ -201,22 +203,26 @@ public final class ReplicaMirror {
     @Nullable
     RecordMark lastOf(String key) {
         long offset = latestByKey.getOrDefault(key, NONE);
-        BatchMark batch = offset < startOffset() || damagedFrom < logEnd() ? null : at(offset);
+        BatchMark batch = offset < startOffset() || damagedFrom() < logEnd() ? null : at(offset);
         return batch == null ? null : batch.recordAt(offset);
     }
 
     long damagedFrom() {
-        return damagedFrom;
+        return damagedBatches.isEmpty() ? Long.MAX_VALUE : damagedBatches.first();
+    }
+
+    SortedSet<Long> damagedBatches() {
+        return Collections.unmodifiableSortedSet(damagedBatches);
     }
 
     /** Whether the offset is in the part of the log that has to be cut and fetched again. */
     public boolean isBehindDamage(long offset) {
-        return offset >= damagedFrom && offset < logEnd();
+        return offset >= damagedFrom() && offset < logEnd();
     }
 
     /** Has the log read where a bit has turned, as its scrubber would some day; answers whether it is sound. */
     boolean scrub() {
-        return damagedFrom == Long.MAX_VALUE || (running && source != null && source.isSound());
+        return damagedBatches.isEmpty() || (running && source != null && source.isSound());
     }
 
     /** Whether a process has it in that leader epoch, with log end and high watermark at that offset. */
@@ -400,7 +406,7 @@ public final class ReplicaMirror {
             return true;
         }
         // What supersedes it may be what cannot be read.
-        if (damagedFrom < logEnd()) {
+        if (damagedFrom() < logEnd()) {
             return true;
         }
         long latest = latestByKey.getOrDefault(key, NONE);

@@ -404,10 +404,11 @@ public final class RunChecks {
     /** Whether a leader cannot read a committed batch of which disasters took all other copies that were answered for. */
     public boolean isLastCopyDamaged(TopicPartition partition) {
         return damaged(partition).stream()
-                .anyMatch(mirror -> mirror.leads()
-                        && Objects.requireNonNull(accountable.get(partition))
-                                .answerable(mirror.damagedFrom())
-                                .isEmpty());
+                .filter(ReplicaMirror::leads)
+                .flatMap(mirror -> mirror.damagedBatches().stream())
+                .anyMatch(offset -> Objects.requireNonNull(accountable.get(partition))
+                        .answerable(offset)
+                        .isEmpty());
     }
 
     /** Whether a copy still has a flipped bit. That includes a stray one, which a restore may yet assign. */
