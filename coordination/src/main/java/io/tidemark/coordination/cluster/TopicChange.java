@@ -292,16 +292,28 @@ final class TopicChange {
     private SortedMap<Integer, VersionedState> newPartitions(
             ClusterDraft draft, Topic topic, List<List<Integer>> assignment, MirrorState mirror) {
         SortedMap<Integer, VersionedState> added = new TreeMap<>();
+        int least = MirrorSteps.firstLeaderEpoch(mirror, draft.wallMs());
+        int leaderEpoch = mirror.isMirror() ? least : Math.max(least, lowestLeaderEpoch(topic));
         for (List<Integer> replicas : assignment) {
             int number = topic.partitions().size() + added.size();
-            added.put(number, new VersionedState(first(draft, topic, number, replicas, mirror), 0));
+            added.put(number, new VersionedState(first(draft, topic, number, replicas, mirror, leaderEpoch), 0));
         }
         return added;
     }
 
+    /**
+     * A restored ZooKeeper may have forgotten a partition that is now added again. The {@link RestoreFence} has raised the topic's other
+     * partitions above its epochs, which clients and stray logs still have (I23).
+     */
+    private static int lowestLeaderEpoch(Topic topic) {
+        return topic.partitions().values().stream()
+                .mapToInt(each -> each.state().leaderEpoch())
+                .min()
+                .orElse(0);
+    }
+
     private PartitionState first(
-            ClusterDraft draft, Topic topic, int number, List<Integer> replicas, MirrorState mirror) {
-        int leaderEpoch = MirrorSteps.firstLeaderEpoch(mirror, draft.wallMs());
+            ClusterDraft draft, Topic topic, int number, List<Integer> replicas, MirrorState mirror, int leaderEpoch) {
         BrokerView view = draft.view();
         List<Member> isr = replicas.stream().map(view::entry).toList();
         return new PartitionState(

@@ -125,6 +125,18 @@ final class RestoreElectionTest {
         assertThat(partition(third).leaderEpoch()).isGreaterThan(4);
     }
 
+    // I23. Fails if: an added partition begins in leader epoch 0, as a forgotten one of its number has
+    @Test
+    void shouldAddAPartitionAboveTheEpochsThatARestoreHasForgotten() {
+        restore(new ClusterMark(9, 1, 40, 0, new TreeSet<>(List.of(1, 2, 3))));
+        start(1, 2, 3);
+
+        on(new ClusterEvent.PartitionsRequested(TOKEN, "t", 2, List.of(), Effect.APPLIED));
+
+        assertThat(partition(ADDED).leaderEpoch()).isGreaterThan(40);
+        assertThat(partition(ADDED).partitionEpoch()).isZero();
+    }
+
     // Fails if: the recovered partition keeps the tier or mirror state of the one in front of it
     @Test
     void shouldGiveARecoveredPartitionNoOffsetsOfAnother() {
