@@ -89,10 +89,15 @@ final class StateSteps implements Invariant {
         // A mirror's epochs are raised to a floor that may be only one above its leader epoch.
         boolean isMirrorsEpoch =
                 (before.mirror().isMirror() || after.mirror().isMirror()) && after.leaderEpoch() > before.leaderEpoch();
+        // So are an added partition's at a cold start, since only its leader epoch has begun near the floor.
+        boolean isAtFloor = after.controllerEpoch() > before.controllerEpoch()
+                && after.leaderEpoch() > before.leaderEpoch()
+                && after.partitionEpoch() == after.leaderEpoch();
         // An adopted partition's leader epoch is far ahead, so a fence may raise only its partition epoch to the floor.
         boolean jumps = (after.leaderEpoch() > before.leaderEpoch() + 1
                         || step.kind() == StateStep.Kind.FENCED
-                        || isMirrorsEpoch)
+                        || isMirrorsEpoch
+                        || isAtFloor)
                 && after.partitionEpoch() > before.partitionEpoch()
                 && after.partitionEpoch() <= after.leaderEpoch();
         require(
