@@ -67,6 +67,13 @@ final class PartitionCopy {
     private long dueNs;
     private long pauseNs;
     private long fetchedNs;
+
+    /** When the source last responded about the metadata or to a check. */
+    private long checkedNs;
+
+    /** Whether a pause has made the checks begin again. That happens once until a fetch, so that a slow lane gets through them. */
+    private boolean hasRepeatedChecks;
+
     private String reason = "the source has not responded yet";
     private @Nullable Suspicion suspicion;
     private MirrorReport.@Nullable Request report;
@@ -211,6 +218,7 @@ final class PartitionCopy {
             }
         } else {
             leader = found;
+            checkedNs = nowNs;
             pass(Step.CHECK_EPOCH);
         }
     }
@@ -223,6 +231,7 @@ final class PartitionCopy {
 
     /** @return placeholders to append; mostly none */
     ByteBuffer onEpochEnd(Found found, Local local, long nowNs) {
+        checkedNs = nowNs;
         Gap open = gap;
         if (found.error() != KafkaError.NONE) {
             onError(found.error(), nowNs);
@@ -268,6 +277,7 @@ final class PartitionCopy {
     }
 
     void onLogStart(Found found, Local local, long nowNs) {
+        checkedNs = nowNs;
         boolean isUnknown =
                 found.error() == KafkaError.OFFSET_NOT_AVAILABLE || found.error() == KafkaError.LEADER_NOT_AVAILABLE;
         if (isUnknown
@@ -302,15 +312,23 @@ final class PartitionCopy {
     }
 
     /**
-     * Before each fetch. One by name does not show a topic that was created anew during a long pause; the id in the metadata does, or else
+     * Before each fetch and check. One by name does not show a topic that was created anew during a long pause; the id in the metadata does, or else
      * the checks may. Kafka has had ids in its metadata since 2.8, and in fetches since 3.1.
      */
     void checkAfterPause(boolean fetchesById, long nowNs) {
-        if (step == Step.FETCH
-                && !(hasId && (fetchesById || !rules.keeps(SafetyRule.PAUSE_RECHECKS_TOPIC_ID)))
-                && nowNs - fetchedNs
-                        > times.longestPause().plus(times.maxWait()).toNanos()) {
+        if (hasId && (fetchesById || !rules.keeps(SafetyRule.PAUSE_RECHECKS_TOPIC_ID))) {
+            return;
+        }
+        long longestNs = times.longestPause().plus(times.maxWait()).toNanos();
+        boolean isChecking = step == Step.CHECK_EPOCH || step == Step.CHECK_START;
+        hasRepeatedChecks &= step != Step.FETCH;
+        if (step == Step.FETCH && nowNs - fetchedNs > longestNs) {
             step = hasId ? Step.LOCATE : Step.CHECK_EPOCH;
+            dueNs = nowNs;
+        } else if (isChecking && hasId && !hasRepeatedChecks && nowNs - checkedNs > longestNs) {
+            hasRepeatedChecks = true;
+            hasEpochPassed = false;
+            step = Step.LOCATE;
             dueNs = nowNs;
         }
     }
