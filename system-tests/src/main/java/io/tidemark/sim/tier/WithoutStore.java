@@ -188,6 +188,8 @@ final class WithoutStore {
         steps.write(partition);
         cluster.run(NOTICED_WITHIN);
         if (mode.runs(Duty.RACKS)) {
+            // Between its calls a broker backs off, so the first report may come only about now.
+            cluster.run(NOTICED_WITHIN);
             setMode(mode);
             cluster.run(NOTICED_WITHIN);
         }
