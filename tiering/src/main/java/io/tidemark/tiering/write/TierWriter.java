@@ -27,8 +27,6 @@ import io.tidemark.tiering.format.TierKeys;
 import io.tidemark.tiering.read.ManifestSource;
 import io.tidemark.tiering.store.StoreException;
 import io.tidemark.tiering.write.Committer.Commit;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -62,6 +60,7 @@ public final class TierWriter implements ManifestSource {
     private final Doubts doubts;
     private final RetentionCheck retention;
     private final Recorder recorder;
+    private final WriterStatus statuses;
 
     /** Null until the tier is open. */
     private volatile @Nullable Commit confirmed;
@@ -87,9 +86,6 @@ public final class TierWriter implements ManifestSource {
     /** An attempt to open has found less in the bucket than earlier terms had confirmed. */
     private boolean hasFoundLess;
 
-    /** @param state null if it stays what it is */
-    private record Problem(@Nullable State state, String reason) {}
-
     /** @param onManifest runs after each confirmed manifest */
     public TierWriter(Writers writers, Partition partition, TierTerm term, TierKeys keys, Runnable onManifest) {
         this.writers = writers;
@@ -107,6 +103,7 @@ public final class TierWriter implements ManifestSource {
         this.doubts = new Doubts(writers.ticksNs(INVENTORY_TICKS));
         this.retention = new RetentionCheck(writers, partition, this::onSweepFailure, nowNs());
         this.recorder = new Recorder(writers, partition, term, nowNs());
+        this.statuses = new WriterStatus(partition, keys, lag);
         this.status = describe(nowNs());
     }
 
@@ -288,17 +285,9 @@ public final class TierWriter implements ManifestSource {
 
     private void onInventory(Losses found, long signs) {
         if (!found.isEmpty() && doubts.losses().isEmpty()) {
-            LOG.error("the tier of {} is stuck: {}", partition.partition(), describe(found));
+            LOG.error("the tier of {} is stuck: {}", partition.partition(), statuses.lostObjects(found));
         }
         doubts.onInventory(found, signs, nowNs());
-    }
-
-    private String describe(Losses found) {
-        List<Extent> missing = found.missing();
-        return "the bucket has lost objects with offsets from "
-                + missing.get(0).baseOffset() + " to "
-                + (missing.get(missing.size() - 1).endOffset() - 1) + ", such as "
-                + keys.of(missing.get(0).name());
     }
 
     private void commitIfDue(Commit last, Manifest.Source source, long nowNs) {
@@ -507,57 +496,12 @@ public final class TierWriter implements ManifestSource {
     }
 
     private TierStatus describe(long nowNs) {
-        TierRange range = partition.tier().range().orElse(null);
-        Problem problem = end != null ? end : gap(range).or(this::loss).orElse(failure);
-        State usual = range != null ? State.OPEN : isWaiting() ? State.WAITING : State.OPENING;
-        State state = problem == null || problem.state() == null ? usual : problem.state();
-        String reason = problem == null ? "" : problem.reason();
-        return range == null
-                ? new TierStatus(
-                        partition.partition(),
-                        state,
-                        reason,
-                        -1,
-                        -1,
-                        0,
-                        partition.log().sizeBytes(),
-                        Duration.ZERO)
-                : new TierStatus(
-                        partition.partition(),
-                        state,
-                        reason,
-                        partition.tier().logStartOffset(),
-                        range.endOffset(),
-                        range.sizeBytes(),
-                        lag.stableBytes(),
-                        lag.age(nowNs));
-    }
-
-    /** The log start is read last: a trim raises it before the local start. */
-    private Optional<Problem> gap(@Nullable TierRange range) {
-        long localStart = partition.log().startOffset();
-        return range == null
-                        || localStart <= range.endOffset()
-                        || partition.tier().logStartOffset() >= localStart
-                ? Optional.empty()
-                : Optional.of(new Problem(
-                        State.STUCK,
-                        "offsets " + range.endOffset() + ".." + localStart
-                                + " are neither in the tier nor in the local log; elect a replica that has them, or else trim the partition to offset "
-                                + localStart));
+        Problem problem = end != null ? end : statuses.gap().or(this::loss).orElse(failure);
+        return statuses.describe(problem, isWaiting(), nowNs);
     }
 
     private Optional<Problem> loss() {
-        Commit last = confirmed;
-        if (last == null || doubts.losses().isEmpty()) {
-            return Optional.empty();
-        }
-        long offset =
-                doubts.losses().trimOffset(last.manifest(), partition.log().startOffset());
-        String remedy = offset > partition.tier().logStartOffset()
-                ? "put them back, or else trim the partition to offset " + offset
-                : "nothing is lost that the log still needs, and the next manifest ends this";
-        return Optional.of(new Problem(State.STUCK, describe(doubts.losses()) + "; " + remedy));
+        return Optional.ofNullable(confirmed).flatMap(last -> statuses.loss(last.manifest(), doubts.losses()));
     }
 
     private boolean isWaiting() {
