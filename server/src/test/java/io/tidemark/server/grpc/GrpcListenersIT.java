@@ -209,8 +209,8 @@ final class GrpcListenersIT {
         // then: a window's worth on the way, the bound of the queue, and one answer on top
         assertThat(handled.get()).isLessThan(40);
         reader.requests.get().request(fetches);
-        await().until(() -> reader.ids.size() == fetches);
-        assertThat(reader.ids).isSorted();
+        reader.awaitResponses(fetches);
+        assertThat(reader.ids).hasSize(fetches).isSorted();
         stream.onCompleted();
     }
 
@@ -218,6 +218,17 @@ final class GrpcListenersIT {
     private static final class SlowReader implements ClientResponseObserver<FetchRequest, FetchResponse> {
         private final AtomicReference<ClientCallStreamObserver<FetchRequest>> requests = new AtomicReference<>();
         private final List<Long> ids = new CopyOnWriteArrayList<>();
+        private final AtomicReference<Throwable> error = new AtomicReference<>();
+
+        /** Fails if the stream stalls or ends, however fast the machine copies. */
+        void awaitResponses(int count) {
+            for (int received = ids.size(); received < count; received = ids.size()) {
+                int before = received;
+                await("response " + before)
+                        .failFast(() -> assertThat(error).hasNullValue())
+                        .until(() -> ids.size() > before);
+            }
+        }
 
         @Override
         public void beforeStart(ClientCallStreamObserver<FetchRequest> stream) {
@@ -232,7 +243,7 @@ final class GrpcListenersIT {
 
         @Override
         public void onError(Throwable failure) {
-            // The test waits for all answers and then misses some.
+            error.set(failure);
         }
 
         @Override
