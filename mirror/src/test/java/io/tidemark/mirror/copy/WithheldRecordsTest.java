@@ -3,6 +3,8 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.log.ReadRequest;
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.mirror.MirrorLink;
@@ -93,6 +95,33 @@ final class WithheldRecordsTest {
         rig.link = new MirrorLink(running.name(), running.sourceClusterId(), running.scope(), 0, true);
         rig.settle();
 
+        source.topicId = new UUID(8, 8);
+        source.append(2, 1);
+        rig.link = running;
+        rig.pass(LONG.plusSeconds(1));
+
+        assertThat(rig.batches()).hasSize(2);
+        assertThat(rig.stop()).contains("created anew");
+    }
+
+    @Test
+    void shouldNoticeANewTopicAfterAPauseBetweenTheMetadataAndTheChecks() {
+        source.newestFetchVersion = ScriptedSource.FIRST_FETCH_BY_ID - 1;
+        source.append(2, 1);
+        rig.copy();
+        MirrorLink running = rig.link;
+        source.damage = new ScriptedSource.Damage() {
+            @Override
+            public <R> R of(Api<?, R> api, int version, R response) {
+                if (api.equals(OffsetForLeaderEpochMessages.API)) {
+                    rig.link = new MirrorLink(running.name(), running.sourceClusterId(), running.scope(), 0, true);
+                }
+                return response;
+            }
+        };
+        rig.copy().pass(LONG);
+
+        source.damage = new ScriptedSource.Damage() {};
         source.topicId = new UUID(8, 8);
         source.append(2, 1);
         rig.link = running;
