@@ -57,6 +57,7 @@ final class MirroredReplica {
     /** When the log was last seen empty: nothing that it lacks can outdate a record of it before then. */
     private OptionalLong emptyNs = OptionalLong.empty();
 
+    private boolean awaitsTruncations = true;
     private int ticksToReport;
     private volatile MirrorStatus status;
 
@@ -127,7 +128,8 @@ final class MirroredReplica {
 
     boolean waitsForFollowers() {
         long uncommitted = partition.log().end().position() - partition.view().highWatermarkPosition();
-        return uncommitted >= environment.settings().uncommittedBytes();
+        awaitsTruncations = awaitsTruncations && partition.mirrorEvents().awaitsTruncations(leaderEpoch);
+        return awaitsTruncations || uncommitted >= environment.settings().uncommittedBytes();
     }
 
     void onEpochEnd(OffsetQueries.Found found, long nowNs) {

@@ -5,7 +5,6 @@ import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.BrokerReplicas.FollowerLag;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
-import io.tidemark.model.MirrorState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
@@ -208,14 +207,15 @@ final class LeaderRole {
         return admitted(follower).lateFetches();
     }
 
-    /**
-     * Notes an admitted follower's offset, and returns whether it must first truncate to the epoch's start. A source without topic ids
-     * repeats its epochs in a topic that it creates anew. So what an earlier leader copied beyond that start may differ from what this one
-     * copies there, although the epochs agree (I2).
-     */
+    /** Whether the leader has to wait with copying: see {@link EarlierTails}. */
+    boolean awaitsTruncations() {
+        return EarlierTails.arePossible(confirmed.mirror())
+                && followers.values().stream().anyMatch(each -> each.holdsHighWatermark() && each.mayHaveEarlierTail());
+    }
+
+    /** Notes an admitted follower's offset, and returns whether it must first truncate to the epoch's start: see {@link EarlierTails}. */
     boolean checkForDoubtfulTail(Follower follower, long fetchOffset, long logStart) {
-        MirrorState mirror = confirmed.mirror();
-        if (!mirror.isMirror() || !mirror.sourceTopicId().equals(MirrorState.NONE.sourceTopicId())) {
+        if (!EarlierTails.arePossible(confirmed.mirror())) {
             return false;
         }
         FollowerProgress progress = admitted(follower);

@@ -548,6 +548,11 @@ final class LocalReplicaState {
         log.becomeFollower(state.leaderEpoch());
         follower = FollowerRole.of(state);
         truncation.onBecomeFollower(checkpointedHighWatermark).ifPresent(truncations::cut);
+        if (EarlierTails.mayEndInOne(state.mirror(), log.end().lastEpoch())
+                && highWatermark.offset() < log.end().offset()
+                && whyUncut().isEmpty()) {
+            truncations.cut(highWatermark.offset());
+        }
     }
 
     private Advance update(PartitionState state, LeaderNow now) {

@@ -50,6 +50,11 @@ public final class MirrorEvents {
         return asLeader(leaderEpoch, role -> role.provedOffsets().keySet()).orElseGet(TreeSet::new);
     }
 
+    /** Whether an in-sync follower may still have other batches where the next ones would go. Once false, it stays so in that epoch. */
+    public boolean awaitsTruncations(int leaderEpoch) {
+        return asLeader(leaderEpoch, LeaderRole::awaitsTruncations).orElse(true);
+    }
+
     private <T> Optional<T> asLeader(int leaderEpoch, Function<LeaderRole, T> step) {
         return lock.call(() -> Optional.ofNullable(replica.leader())
                 .filter(role -> role.leaderEpoch() == leaderEpoch)
