@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * code that decides:
  *
  * <pre>
- *   partition epoch      + 1, or up to a leader epoch that jumps (I23)
+ *   partition epoch      + 1, or up to a new leader epoch (I23)
  *   leader epoch         the same under the same leader, greater under another or a new term (I9)
  *   controller epoch     that of the epoch's node (I10)
  *   ISR                  never empty, replicas only, the leader among them
@@ -86,18 +86,8 @@ final class StateSteps implements Invariant {
 
     private void checkEpochs(StateStep step, PartitionState before) {
         PartitionState after = step.after();
-        // A mirror's epochs are raised to a floor that may be only one above its leader epoch.
-        boolean isMirrorsEpoch =
-                (before.mirror().isMirror() || after.mirror().isMirror()) && after.leaderEpoch() > before.leaderEpoch();
-        // So are an added partition's at a cold start, since only its leader epoch has begun near the floor.
-        boolean isAtFloor = after.controllerEpoch() > before.controllerEpoch()
-                && after.leaderEpoch() > before.leaderEpoch()
-                && after.partitionEpoch() == after.leaderEpoch();
-        // An adopted partition's leader epoch is far ahead, so a fence may raise only its partition epoch to the floor.
-        boolean jumps = (after.leaderEpoch() > before.leaderEpoch() + 1
-                        || step.kind() == StateStep.Kind.FENCED
-                        || isMirrorsEpoch
-                        || isAtFloor)
+        // A floor raises both epochs. The leader epoch of an added, adopted or mirrored partition may be near it already.
+        boolean jumps = after.leaderEpoch() > before.leaderEpoch()
                 && after.partitionEpoch() > before.partitionEpoch()
                 && after.partitionEpoch() <= after.leaderEpoch();
         require(

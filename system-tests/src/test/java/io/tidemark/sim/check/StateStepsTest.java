@@ -131,6 +131,21 @@ final class StateStepsTest {
         refuses(next(1, 0, 0, 2, "1#1 2#1", ""), "I8: the partition epoch is not the next");
     }
 
+    // I8, I23
+    @Test
+    void shouldLetAPartitionEpochJumpOnlyWithANewLeaderEpoch() {
+        accepts(next(1, 50, 1, 2, "1#1 2#1 3#1", ""));
+        accepts(next(1, 51, 40, 2, "1#1 2#1 3#1", ""));
+
+        refuses(next(1, 51, 45, 2, "1#1 2#1", ""), "I8: the partition epoch is not the next");
+    }
+
+    // I8, I23
+    @Test
+    void shouldFindAPartitionEpochThatJumpsAboveTheLeaderEpoch() {
+        refuses(next(1, 50, 51, 2, "1#1 2#1 3#1", ""), "I8: the partition epoch is not the next");
+    }
+
     // I10
     // Fails if: StateSteps.checkEpochs compares no controller epochs
     @Test
