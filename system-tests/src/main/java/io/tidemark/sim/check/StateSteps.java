@@ -86,7 +86,8 @@ final class StateSteps implements Invariant {
 
     private void checkEpochs(StateStep step, PartitionState before) {
         PartitionState after = step.after();
-        // A floor raises both epochs. The leader epoch of an added, adopted or mirrored partition may be near it already.
+        // A floor raises both epochs. The leader epoch of an added, adopted or mirrored partition may be near it
+        // already.
         boolean jumps = after.leaderEpoch() > before.leaderEpoch()
                 && after.partitionEpoch() > before.partitionEpoch()
                 && after.partitionEpoch() <= after.leaderEpoch();

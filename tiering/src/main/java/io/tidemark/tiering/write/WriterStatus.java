@@ -31,7 +31,15 @@ final class WriterStatus {
         State state = problem == null || problem.state() == null ? usual : problem.state();
         String reason = problem == null ? "" : problem.reason();
         return range == null
-                ? new TierStatus(partition.partition(), state, reason, -1, -1, 0, partition.log().sizeBytes(), Duration.ZERO)
+                ? new TierStatus(
+                        partition.partition(),
+                        state,
+                        reason,
+                        -1,
+                        -1,
+                        0,
+                        partition.log().sizeBytes(),
+                        Duration.ZERO)
                 : new TierStatus(
                         partition.partition(),
                         state,
@@ -46,8 +54,11 @@ final class WriterStatus {
     /** The log start is read last: a trim raises it before the local start. */
     Optional<Problem> gap() {
         long localStart = partition.log().startOffset();
-        return partition.tier().range()
-                .filter(range -> range.endOffset() < localStart && partition.tier().logStartOffset() < localStart)
+        return partition
+                .tier()
+                .range()
+                .filter(range ->
+                        range.endOffset() < localStart && partition.tier().logStartOffset() < localStart)
                 .map(range -> new Problem(
                         State.STUCK,
                         "offsets " + range.endOffset() + ".." + localStart
