@@ -8,6 +8,7 @@ import io.tidemark.sim.excuse.Excuses;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -21,6 +22,10 @@ import java.util.function.LongSupplier;
 final class InSyncHolds implements Invariant {
     private final Map<TopicPartition, Map<Integer, HeldBatches>> held = new LinkedHashMap<>();
     private final Map<TopicPartition, LongSupplier> tierEnds = new LinkedHashMap<>();
+
+    /** Where each tiered log ended when its broker last started. */
+    private final Map<TopicPartition, Map<Integer, Long>> recoveredEnds = new LinkedHashMap<>();
+
     private final Excuses excuses;
 
     InSyncHolds(Excuses excuses) {
@@ -38,6 +43,7 @@ final class InSyncHolds implements Invariant {
 
     @Override
     public void afterEvent(Look look) {
+        look.mirrors().restarted().forEach(brokerId -> onStart(look, brokerId));
         for (TopicPartition partition : look.partitions()) {
             PartitionState state = look.recorded(partition);
             if (state != null
@@ -47,6 +53,19 @@ final class InSyncHolds implements Invariant {
                 check(look, state, state.eligible(), "eligible");
             }
         }
+    }
+
+    private void onStart(Look look, int brokerId) {
+        for (TopicPartition partition : tierEnds.keySet()) {
+            ReplicaMirror replica = look.mirrors().of(partition, brokerId);
+            if (replica != null) {
+                recoveredEndsOf(partition).put(brokerId, replica.end());
+            }
+        }
+    }
+
+    private Map<Integer, Long> recoveredEndsOf(TopicPartition partition) {
+        return recoveredEnds.computeIfAbsent(partition, unseen -> new LinkedHashMap<>());
     }
 
     private void check(Look look, PartitionState state, List<Member> members, String role) {
@@ -82,7 +101,7 @@ final class InSyncHolds implements Invariant {
     }
 
     /**
-     * After a loss, a replica restarts at its tier's end before it leads (R4), and a crash in that may leave it empty. {@link LeaderHolds}
+     * After a loss, a replica restarts at its tier's end before it leads (R4), and a crash in that leaves a prefix of its log. {@link LeaderHolds}
      * sees that the restart is repeated.
      */
     private boolean excusesRestart(PartitionState state, ReplicaMirror replica, Accountable committed) {
@@ -90,8 +109,9 @@ final class InSyncHolds implements Invariant {
         return excuses.useIf(
                 Excuse.INTERRUPTED_RESTART,
                 tierEnd != null
+                        && committed.excusedBatches() > 0
                         && state.tier().lossEpoch() >= 0
-                        && replica.batches().isEmpty()
+                        && Objects.equals(recoveredEndsOf(state.partition()).get(replica.brokerId()), replica.end())
                         && new HeldBatches()
                                 .firstMissing(replica, committed, tierEnd.getAsLong())
                                 .isEmpty());

@@ -142,6 +142,16 @@ final class CheckRig {
         invariant.afterEvent(look);
     }
 
+    /** The same, for the event in which that broker starts. */
+    void checkAtStartOf(int brokerId, Invariant invariant) {
+        mirrors.restarted().add(brokerId);
+        try {
+            check(invariant);
+        } finally {
+            mirrors.restarted().clear();
+        }
+    }
+
     private Look look(List<ReplicaMirror> changed, List<StateStep> steps) {
         Look.History history = new Look.History(mirrors, states, disasters, accountable, acked);
         return new Look(history, changed, steps, List.copyOf(answers));

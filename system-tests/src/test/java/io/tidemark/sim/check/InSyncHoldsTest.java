@@ -3,6 +3,7 @@ package io.tidemark.sim.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
@@ -14,6 +15,8 @@ import io.tidemark.sim.excuse.Excuses;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class InSyncHoldsTest {
     private final CheckRig rig = new CheckRig();
@@ -69,18 +72,31 @@ final class InSyncHoldsTest {
         refuses("2#1 is in sync");
     }
 
-    @Test
-    void shouldExcuseAnEmptyLogOnlyAfterALossAndBelowTheTierEnd() {
-        invariant.tiered(state.partition(), () -> 1);
+    @ParameterizedTest
+    @CsvSource({
+        "true, 1, true, 2, true",
+        "false, 1, true, 2, false",
+        "true, -1, true, 2, false",
+        "true, 1, false, 2, false",
+        "true, 1, true, 0, false"
+    })
+    void shouldExcuseAShortLogOnlyAtAStartAfterALossAndBelowTheTierEnd(
+            boolean isLost, int lossEpoch, boolean starts, long tierEnd, boolean isExcused) {
+        invariant.tiered(state.partition(), () -> tierEnd);
+        rig.replica(1).append(0, "m1").shows(state, Role.LEADER, 2);
+        rig.replica(2).append(0, "m1");
+        rig.checkAtStartOf(2, invariant);
+        List.of(1, 2)
+                .forEach(id -> rig.accountable
+                        .get(state.partition())
+                        .destroyed(id, batch -> isLost && batch.baseOffset() == 1));
+        rig.record(CheckRig.state(1, 1, 1, 1, 2).withTier(new TierState(1, lossEpoch)));
         rig.replica(2).cutTo(0).shows(state, Role.FOLLOWER, 0);
-        refuses("2#1 is in sync");
 
-        rig.record(CheckRig.state(1, 1, 1, 1, 2).withTier(new TierState(1, 1)));
-        accepts();
-        assertThat(excuses.used()).containsExactly(Excuse.INTERRUPTED_RESTART);
+        Throwable violation = catchThrowable(() -> rig.checkAtStartOf(starts ? 2 : 3, invariant));
 
-        invariant.tiered(state.partition(), () -> 0);
-        refuses("2#1 is in sync");
+        assertThat(violation == null).as("%s", violation).isEqualTo(isExcused);
+        assertThat(excuses.used().contains(Excuse.INTERRUPTED_RESTART)).isEqualTo(isExcused);
     }
 
     // I12

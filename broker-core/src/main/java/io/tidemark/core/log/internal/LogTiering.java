@@ -36,7 +36,7 @@ public interface LogTiering {
 
     /**
      * As {@link Log#truncateFullyAndStartAt}, with the point's last epoch and producer states, which are durable when this returns. A crash
-     * before that may leave an empty log without a last epoch.
+     * before that leaves a prefix of the old log, or an empty log without a last epoch.
      */
     LogEnd restartAt(RestartPoint point);
 
