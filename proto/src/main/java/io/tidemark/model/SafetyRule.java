@@ -173,6 +173,12 @@ public enum SafetyRule {
      */
     RESTORE_IS_NOTICED("I23", "restore of ZooKeeper not detected"),
 
+    /** A controller fences the partitions once a restore is announced. Without it a stale broker is elected although the restore is known. */
+    ANNOUNCEMENT_FENCES("I23", "controller ignores an announced restore"),
+
+    /** Nothing is appended with acks=all below min ISR. Without it a lone stale coordinator's barrier outranks the offsets that it lacks. */
+    APPEND_NEEDS_MIN_ISR("I23", "append with acks=all below min ISR"),
+
     /** A broker stores how far it has seen the cluster get. Without it a restarted broker does not detect a restore. */
     MARK_IS_STORED("I23", "broker does not write its mark"),
 
@@ -416,6 +422,9 @@ public enum SafetyRule {
 
     /** A leader that may have lost records opens the tier before it serves. Without it offsets in the tier are given out again. */
     LOSS_WAITS_FOR_TIER("R4", "loss epoch ignored"),
+
+    /** That includes a leader whose log is empty. Without it one that died while it restarted at the tier end serves from an earlier offset. */
+    EMPTY_LOG_WAITS_FOR_TIER("R4", "empty log taken for a new partition's"),
 
     /** The tier end rises only while the min-ISR gate is open. Without it an eligible replica lacks tiered records. */
     UPLOAD_NEEDS_MIN_ISR("R4", "upload below min ISR"),

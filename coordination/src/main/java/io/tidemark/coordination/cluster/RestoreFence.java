@@ -64,7 +64,7 @@ public final class RestoreFence {
         ClusterDraft draft =
                 new ClusterDraft(loaded.withProducerIds(new NextProducerIds(nextId, stored.version())), rules);
         int floor = ClockFloors.epoch(start.wallMs());
-        if (start.restored().isPresent()) {
+        if (start.restored().isPresent() && rules.keeps(SafetyRule.ANNOUNCEMENT_FENCES)) {
             fence(draft, start.restored().get(), rules.keeps(SafetyRule.RESTORED_EPOCHS_FOLLOW_CLOCK) ? floor : 0);
         } else if (start.cold()
                 && loaded.incarnations().size() > 1

@@ -132,7 +132,10 @@ final class LeaderAppends {
                     log.partition() + " is a mirror, and takes no writes until it is promoted",
                     now);
         }
-        if (error == ErrorCode.NONE && acks == Acks.ALL && !now.view().gateOpen()) {
+        if (error == ErrorCode.NONE
+                && acks == Acks.ALL
+                && !now.view().gateOpen()
+                && rules.keeps(SafetyRule.APPEND_NEEDS_MIN_ISR)) {
             error = ErrorCode.NOT_ENOUGH_REPLICAS;
         }
         return error == ErrorCode.NONE ? null : refused(error, Fencing.message(error, log.partition()), now);

@@ -312,8 +312,10 @@ public final class ReplicaTier {
 
     /** Whether a leader with this state may lack tiered records, and so must open the tier before it serves (R4, R8). */
     boolean mustWait(PartitionState state) {
-        boolean mayLack =
-                log.end().lastEpoch() < state.tier().lossEpoch() && rules.keeps(SafetyRule.LOSS_WAITS_FOR_TIER);
+        boolean mayLack = log.end().lastEpoch() < state.tier().lossEpoch()
+                && rules.keeps(SafetyRule.LOSS_WAITS_FOR_TIER)
+                && (rules.keeps(SafetyRule.EMPTY_LOG_WAITS_FOR_TIER)
+                        || log.end().offset() > log.startOffset());
         return state.tier().isTiered() && (mayLack || !rules.keeps(SafetyRule.ONLY_LOSS_WAITS));
     }
 

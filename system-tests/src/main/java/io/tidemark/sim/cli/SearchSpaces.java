@@ -111,6 +111,8 @@ final class SearchSpaces {
         return switch (rule) {
             case RESTORE_IS_NOTICED, MARK_IS_STORED, COLD_START_RAISES_EPOCHS ->
                 SearchSpace.of(RestoreSequence.STALE_LEADER_WRITES);
+            case ANNOUNCEMENT_FENCES -> SearchSpace.of(RestoreSequence.STALE_LEADER_STARTS_LAST);
+            case APPEND_NEEDS_MIN_ISR -> SearchSpace.of(RestoreSequence.STALE_COORDINATOR);
             case INHERITED_COMMIT_YIELDS -> SearchSpace.of(RestoreSequence.STALE_LEADER_IDLES);
             case RESTORE_PAUSES_CLEANUP -> SearchSpace.of(RestoreSequence.OLDER_RETENTION);
             case COLD_START_ASKS_LOGS -> SearchSpace.of(RestoreSequence.ONLY_LOGS_KNOW);
@@ -212,7 +214,8 @@ final class SearchSpaces {
         return switch (rule) {
             case CLAIM_BEFORE_LIST -> SearchSpace.of(RareSequence.OVERTAKEN_UPLOADER);
             case LIST_CONFIRMS_MANIFEST -> SearchSpace.of(RareSequence.DEPOSED_UPLOADER);
-            case LOSS_WAITS_FOR_TIER -> TIERS.only(DISK).having("wipe 1.*\n.*wipe 2.*\n.*wipe 3");
+            case LOSS_WAITS_FOR_TIER, EMPTY_LOG_WAITS_FOR_TIER ->
+                TIERS.only(DISK).having("wipe 1.*\n.*wipe 2.*\n.*wipe 3");
             case RESTART_KEEPS_PRODUCERS -> TIERS.only(DISK).having("wipe");
             case UPLOAD_NEEDS_MIN_ISR -> TIERS.having("brokers 3 min.insync.replicas 2", "finale none");
             case PART_LISTS_LATER_ABORTS -> workloads(0, 1, 1, 0).only();

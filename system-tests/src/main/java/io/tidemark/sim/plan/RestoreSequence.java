@@ -162,6 +162,17 @@ public enum RestoreSequence {
             at 1300ms source trim-all
             at 1350ms source quota for 2s
             at 2600ms zk-restore announced down 300ms
+            """),
+
+    /** Broker 3 is down from the backup on. The others announce the restore, and their restarts leave it alone in the stale in-sync set. */
+    STALE_LEADER_STARTS_LAST("""
+            client 100 acks all idempotence on partition 0 rate 30
+            length 5s
+            at 10ms transfer 3
+            at 600ms zk-backup
+            at 601ms crash 3 down 2700ms
+            at 3s zk-restore unannounced down 1ms
+            at 3003ms crash 3 down 300ms
             """);
 
     /** Has only these plans. */

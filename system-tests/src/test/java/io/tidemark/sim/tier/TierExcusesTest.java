@@ -18,18 +18,21 @@ import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.replication.partition.LeaderAppend;
 import io.tidemark.sim.SimStore;
 import io.tidemark.sim.SimZooKeeperBackups;
+import io.tidemark.sim.check.Violation;
 import io.tidemark.sim.excuse.Excuse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Each run has the cause of an excuse first. It is clean with all rules, and a planted fault is still found afterwards. */
 final class TierExcusesTest {
     private static final TopicPartition PARTITION = TierRig.PARTITION;
     private static final long PRODUCER = 7;
+    private static final int MOST_FILE_CALLS = 100;
     private static final Duration WHILE = Duration.ofMillis(500);
 
     @Test
@@ -79,6 +82,49 @@ final class TierExcusesTest {
             rig.write(1);
             rig.awaitTiered(4);
         });
+    }
+
+    // Fails if: INTERRUPTED_RESTART also lets the replica lead
+    @Test
+    void shouldRequireThatAnInterruptedRestartIsRepeated() {
+        int call = IntStream.rangeClosed(1, MOST_FILE_CALLS)
+                .dropWhile(nth -> !interruptsRestart(new TierRig(), nth))
+                .takeWhile(nth -> interruptsRestart(new TierRig(), nth))
+                .max()
+                .orElseThrow();
+        System.out.println("the log is empty if the broker dies in file call " + call);
+        TierRig rig = new TierRig(SafetyRules.without(SafetyRule.EMPTY_LOG_WAITS_FOR_TIER));
+
+        assertThatThrownBy(() -> interruptsRestart(rig, call))
+                .isInstanceOf(Violation.class)
+                .hasMessageContaining("broker 3 leads");
+        assertThat(rig.cluster.checks().excuses().used()).contains(Excuse.INTERRUPTED_RESTART);
+    }
+
+    /** Broker 3 has the last copy, loses its last tiered records, and dies in that file call after it has been elected again. */
+    private static boolean interruptsRestart(TierRig rig, int call) {
+        rig.cluster.transferLeader(3);
+        rig.awaitLeader(3);
+        List.of(1, 2).forEach(rig.cluster::wipe);
+        rig.write(2);
+        rig.leader().log().force();
+        rig.write(3);
+        rig.awaitTiered(5);
+        Runnable end = rig.fail(SimStore.Outage.DOWN);
+        rig.cluster.powerLoss(3);
+        rig.cluster.start(3);
+        rig.await(
+                "it is elected",
+                () -> rig.cluster.checks().recorded(PARTITION).tier().lossEpoch() >= 0);
+        rig.cluster.run(WHILE);
+        rig.cluster.machine(3).crashInFileCall(call);
+        end.run();
+        rig.await("it dies", () -> !rig.cluster.isRunning(3));
+        rig.cluster.start(3);
+        rig.awaitLeader(3);
+        append(rig, "next", 1);
+        rig.awaitTiered(6);
+        return rig.cluster.checks().excuses().used().contains(Excuse.INTERRUPTED_RESTART);
     }
 
     private static void assertFinds(SafetyRule waived, String rule, Consumer<TierRig> run) {
