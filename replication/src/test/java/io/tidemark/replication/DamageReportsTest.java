@@ -31,7 +31,7 @@ final class DamageReportsTest {
         return new DamageReport(States.TOPIC_ID, States.PARTITION, leaderEpoch);
     }
 
-    // Fails if: LocalReplicaState.damageReport does not ask whether the log is damaged
+    // Fails if: FollowerSide.damageReport does not ask whether the log is damaged
     @Test
     void shouldReportNothingThatIsSoundOrHasNoRole() {
         // when
@@ -44,7 +44,7 @@ final class DamageReportsTest {
     }
 
     // a leader asks the controller to move leadership
-    // Fails if: LocalReplicaState.damageReport answers for followers alone
+    // Fails if: FollowerSide.damageReport answers for followers alone
     @Test
     void shouldReportADamagedLeader() {
         // given
@@ -59,7 +59,7 @@ final class DamageReportsTest {
     }
 
     // whoever is counted on is to leave both sets first
-    // Fails if: LocalReplicaState.damageReport takes a member of the in-sync set for one that is about to cut
+    // Fails if: FollowerSide.damageReport takes a member of the in-sync set for one that is about to cut
     @Test
     void shouldReportADamagedMemberOfTheInSyncSet() {
         // given
@@ -74,7 +74,7 @@ final class DamageReportsTest {
     }
 
     // one that nobody counts on is reported for what it proved in this epoch, and cuts by itself in the next
-    // Fails if: LocalReplicaState.followerPosition does not note that it was asked
+    // Fails if: FollowerSide.followerPosition does not note that it was asked
     @Test
     void shouldReportAFollowerThatHasFetchedInTheEpochAndNoneThatIsAboutToCut() {
         // given

@@ -99,7 +99,7 @@ final class DamagedReplicaTest {
     }
 
     // I1, I8: the new leader has what was committed, and nobody counts on this copy
-    // Fails if: ReplicaManager.act does not look for damages, or LocalReplicaState.cutAtDamage asks nothing about
+    // Fails if: ReplicaManager.act does not look for damages, or FollowerSide.cutAtDamage asks nothing about
     // fetches
     @Test
     void shouldCutAsAFollowerOnlyWhenNobodyCountsOnItInANewEpoch() {

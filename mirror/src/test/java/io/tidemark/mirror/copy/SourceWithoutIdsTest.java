@@ -2,9 +2,11 @@ package io.tidemark.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Partition;
 import java.util.List;
 import java.util.UUID;
@@ -32,8 +34,8 @@ final class SourceWithoutIdsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, COPYING, false, 0",
-        "0, FAILED_OVER, false, 0",
+        "0, COPYING, false, 1",
+        "0, FAILED_OVER, false, 1",
         "0, COPYING, true, 3",
         "7, COPYING, false, 3",
     })
@@ -41,7 +43,9 @@ final class SourceWithoutIdsTest {
         rig.source.topicId = new UUID(id, id);
         Partition follower = rig.replica(2);
         follower.become(rig.lead(rig.mirror(Mode.COPYING, 0, -1), 2), 0);
-        follower.log().appendAsFollower(Batches.batch(0, 3, 0), rig.epoch);
+        follower.appendAsFollower(
+                rig.epoch, new ReplicaFetch.Result(CopyRig.NAME, ErrorCode.NONE, 1, 0, Batches.batch(0, 1, 0), null));
+        follower.log().appendAsFollower(Batches.batch(1, 2, 0), rig.epoch);
         PartitionState next = rig.lead(rig.mirror(mode, 0, -1), 2);
 
         follower.become(

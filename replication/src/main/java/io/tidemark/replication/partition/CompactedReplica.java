@@ -76,7 +76,8 @@ final class CompactedReplica implements ReplicaCompaction {
 
     @Override
     public boolean restartIfOutdated(int leaderId) {
-        return replica.missed().gap().isPresent() && lock.call(() -> replica.restartIfOutdated(leaderId));
+        return replica.missed().gap().isPresent()
+                && lock.call(() -> replica.follower().restartIfOutdated(leaderId));
     }
 
     @Override

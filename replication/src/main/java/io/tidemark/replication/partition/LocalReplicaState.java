@@ -1,26 +1,18 @@
 package io.tidemark.replication.partition;
 
-import io.tidemark.core.log.AppendResult;
-import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
-import io.tidemark.core.log.LogDamage;
 import io.tidemark.core.log.LogEnd;
-import io.tidemark.core.log.cleaner.internal.KeyCensus;
-import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.replication.fetch.FetchEntry;
-import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.internal.CommitGate;
-import io.tidemark.replication.internal.CompactionNews;
 import io.tidemark.replication.partition.Became.Change;
 import io.tidemark.replication.partition.PartitionView.Role;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +28,6 @@ final class LocalReplicaState {
     private final Log log;
     private final int localBrokerId;
     private final ReplicaSettings settings;
-    private final TruncationRule truncation;
     private final FollowerFence fence;
     private final HighWatermark highWatermark;
     private final StableOffset stable;
@@ -45,10 +36,8 @@ final class LocalReplicaState {
     private final Truncations truncations;
     private final MissedDeletions missed;
     private final KeyComparison comparison;
+    private final FollowerSide follower;
     private final CommitGate commitGate = new CommitGate();
-
-    /** The last checkpointed high watermark, to which {@code replica.truncation=high-watermark} truncates. */
-    private long checkpointedHighWatermark;
 
     /** The newest state applied; kept in memory only (I9). */
     private @Nullable PartitionState known;
@@ -57,13 +46,9 @@ final class LocalReplicaState {
     private LeaderMode mode = LeaderMode.OWN;
 
     private @Nullable LeaderRole leader;
-    private @Nullable FollowerRole follower;
 
     /** The last leader epoch in which this replica stepped down without a push. */
     private int supersededEpoch = Integer.MIN_VALUE;
-
-    /** The last leader epoch in which a fetch may have reported this replica's log end to a leader. */
-    private int endShownInEpoch = NO_EPOCH;
 
     private ErrorCode idleError = ErrorCode.NOT_LEADER_OR_FOLLOWER;
 
@@ -92,7 +77,6 @@ final class LocalReplicaState {
         this.log = log;
         this.localBrokerId = localBrokerId;
         this.settings = settings;
-        this.truncation = new TruncationRule(settings.truncation(), settings.rules());
         this.fence = new FollowerFence(settings.rules());
         this.highWatermark = HighWatermark.loaded(
                 initialHighWatermark, log.startOffset(), log.end().offset());
@@ -102,7 +86,7 @@ final class LocalReplicaState {
         this.truncations = new Truncations(log, highWatermark, tier, settings.rules(), this::publish, () -> known);
         this.missed = new MissedDeletions(log, settings.rules());
         this.comparison = new KeyComparison(log, settings.keyCompareInterval());
-        this.checkpointedHighWatermark = highWatermark.offset();
+        this.follower = new FollowerSide(this, log, highWatermark, settings);
         log.transactions().flushAfter(settings.durable().of(log.partition()));
         // Before anything is committed, and so cleanable.
         log.deletions().awaitReplicas(settings.deletionWaitMax());
@@ -117,6 +101,15 @@ final class LocalReplicaState {
     @Nullable
     LeaderRole leader() {
         return leader;
+    }
+
+    FollowerSide follower() {
+        return follower;
+    }
+
+    @Nullable
+    PartitionState known() {
+        return known;
     }
 
     int brokerId() {
@@ -172,7 +165,10 @@ final class LocalReplicaState {
                     advance = lead(state, now.timeNs(), () -> {});
                 }
             }
-            case FOLLOWER -> follow(state);
+            case FOLLOWER -> {
+                begin(state, false);
+                follower.follow(state);
+            }
             case UPDATED -> advance = update(state, now);
             case STOPPED -> {
                 know(state);
@@ -283,163 +279,6 @@ final class LocalReplicaState {
         }
     }
 
-    boolean followsIn(int leaderEpoch) {
-        return follower != null && follower.leaderEpoch() == leaderEpoch;
-    }
-
-    /** Where to fetch next. From now on the leader may know this log end. */
-    Optional<FollowerPosition> followerPosition() {
-        LogEnd end = log.end();
-        if (follower != null) {
-            endShownInEpoch = follower.leaderEpoch();
-        }
-        return Optional.ofNullable(follower)
-                .map(role -> new FollowerPosition(
-                        log.topicId(),
-                        log.partition(),
-                        role.leaderEpoch(),
-                        role.leader(),
-                        end.offset(),
-                        end.lastEpoch(),
-                        log.startOffset()));
-    }
-
-    /** The part of {@link #append} whose result the caller makes durable first, without the lock. */
-    void inheritDeletions(int leaderEpoch, ReplicaFetch.Result result) {
-        if (followsIn(leaderEpoch) && result.error() == ErrorCode.NONE) {
-            var unused = missed.screen(Objects.requireNonNull(follower), result);
-        }
-    }
-
-    FollowerStep append(int leaderEpoch, ReplicaFetch.Result result) {
-        if (result.error() != ErrorCode.NONE) {
-            return new FollowerStep.Refused(result.error(), "the leader returned " + result.error());
-        }
-        FollowerRole role = Objects.requireNonNull(follower);
-        Optional<MissedDeletions.Gap> gap = missed.screen(role, result);
-        if (gap.isPresent()) {
-            return new FollowerStep.Refused(
-                    ErrorCode.OFFSET_NOT_AVAILABLE,
-                    "the replica waits to be copied afresh: " + gap.get().text());
-        }
-        if (result.batches().hasRemaining()
-                && log.appendAsFollower(result.batches(), leaderEpoch) instanceof AppendResult.Refused refused) {
-            return refused.error() == ErrorCode.FENCED_LEADER_EPOCH
-                    ? new FollowerStep.Fenced()
-                    : new FollowerStep.Refused(refused.error(), refused.message());
-        }
-        long logEnd = log.end().offset();
-        if (!settings.rules().keeps(SafetyRule.FOLLOWER_KEEPS_HIGH_WATERMARK)) {
-            highWatermark.forgetPosition();
-            highWatermark.clampTo(log.startOffset(), result.highWatermark());
-        }
-        highWatermark.followTo(FollowerRole.highWatermark(highWatermark.offset(), result.highWatermark(), logEnd));
-        if (highWatermark.position() == LogOffset.UNKNOWN_POSITION
-                || log.truncations() != published.view().truncations()) {
-            highWatermark.locate(log.positionOf(highWatermark.offset()));
-        }
-        publish();
-        log.transactions().replicatedBound(Math.min(result.replicatedBound(), highWatermark.offset()));
-        tier.onLeadersTierEnd(result.tierEndOffset());
-        tier.beforeDeleting(result.logStartOffset());
-        if (log.advanceStartOffset(result.logStartOffset())) {
-            tier.onDeletedBelow(result.logStartOffset());
-        }
-        truncations.onLogStart(result.logStartOffset(), leaderEpoch);
-        followCompaction(role, result.compaction());
-        return done();
-    }
-
-    /** What the leader has forgotten, no replica waits for any more. */
-    private void followCompaction(FollowerRole role, CompactionNews news) {
-        boolean waits = settings.rules().keeps(SafetyRule.FOLLOWER_KEEPS_TOMBSTONES);
-        log.deletions().holdFrom(waits ? news.forgottenBelow() : Long.MAX_VALUE, Long.MAX_VALUE);
-        KeyCensus census = news.census();
-        if (census != null) {
-            comparison.onOffer(role, census);
-        }
-    }
-
-    /** Under the same conditions as {@link #cutAtDamage}. */
-    boolean restartIfOutdated(int leaderId) {
-        FollowerRole role = follower;
-        if (role == null || role.leader() != leaderId || whyUncut().isPresent()) {
-            return false;
-        }
-        OptionalLong logStart = missed.takeRestart(role);
-        logStart.ifPresent(truncations::restartOutdated);
-        return logStart.isPresent();
-    }
-
-    FollowerStep cutWhereDiverging(EpochEnd leaderEnd) {
-        long target = truncation.onDiverging(leaderEnd, log.epochs(), highWatermark.offset());
-        long end = log.end().offset();
-        if (target >= end && end == log.startOffset()) {
-            // No record is left to truncate: only the remembered epoch of deleted records diverges.
-            truncations.restart(end);
-        } else {
-            truncations.cut(target);
-        }
-        return done();
-    }
-
-    FollowerStep restartIfOutOfRange(long leaderLogStart) {
-        long end = log.end().offset();
-        if (end <= leaderLogStart || end == log.startOffset()) {
-            truncations.restart(leaderLogStart);
-            truncations.onLogStart(
-                    leaderLogStart, Objects.requireNonNull(follower).leaderEpoch());
-        }
-        return done();
-    }
-
-    /** A log with records above the point keeps them: the point was loaded for an earlier response. */
-    FollowerStep restartFromTier(RestartPoint point) {
-        long end = log.end().offset();
-        if (end <= point.offset() || end == log.startOffset()) {
-            truncations.restartAt(point);
-        }
-        return done();
-    }
-
-    DamageStep cutAtDamage(int leaderId) {
-        Optional<LogDamage> found = log.damage();
-        if (found.isEmpty()) {
-            return new DamageStep.Sound();
-        }
-        LogDamage damage = found.get();
-        boolean isOfLeader = follower != null && follower.leader() == leaderId;
-        Optional<DamageStep.Reason> reason = isOfLeader ? whyUncut() : Optional.of(DamageStep.Reason.NOT_FOLLOWING);
-        if (reason.isPresent()) {
-            return new DamageStep.Kept(damage, reason.get());
-        }
-        truncations.cut(Math.max(damage.firstBadOffset(), log.startOffset()));
-        return new DamageStep.Cut(damage, log.end());
-    }
-
-    Optional<DamageReport> damageReport() {
-        PartitionState state = known;
-        boolean hasRole = leader != null || follower != null;
-        boolean isOutdated = follower != null && missed.asksToRestart(follower);
-        if (state == null || !hasRole || (log.damage().isEmpty() && !isOutdated)) {
-            return Optional.empty();
-        }
-        return whyUncut().map(reason -> new DamageReport(log.topicId(), log.partition(), state.leaderEpoch()));
-    }
-
-    /** Why the log may not be truncated at its corruption; empty if it may be, before the next fetch. */
-    private Optional<DamageStep.Reason> whyUncut() {
-        PartitionState state = known;
-        if (follower == null || state == null) {
-            return Optional.of(DamageStep.Reason.NOT_FOLLOWING);
-        }
-        if (isCountedOn(state, localBrokerId)) {
-            return Optional.of(DamageStep.Reason.COUNTED_ON);
-        }
-        boolean mayBeProposed = endShownInEpoch == follower.leaderEpoch();
-        return mayBeProposed ? Optional.of(DamageStep.Reason.MAY_BE_PROPOSED) : Optional.empty();
-    }
-
     /** Whether the broker is in sync or eligible. */
     static boolean isCountedOn(PartitionState state, int brokerId) {
         return state.inIsr(brokerId) || state.eligible().stream().anyMatch(member -> member.brokerId() == brokerId);
@@ -458,10 +297,6 @@ final class LocalReplicaState {
 
     OffsetLookup endOfEpoch(int epoch) {
         return offsets().endOfEpoch(epoch);
-    }
-
-    void onCheckpointed(long onDisk) {
-        checkpointedHighWatermark = onDisk;
     }
 
     long cutsBelowHighWatermark() {
@@ -494,7 +329,7 @@ final class LocalReplicaState {
             return Change.STALE;
         }
         PartitionState before = known;
-        Change change = RoleChange.decide(before, leader != null || follower != null, state, localBrokerId);
+        Change change = RoleChange.decide(before, leader != null || follower.follows(), state, localBrokerId);
         boolean repeats = change == Change.STALE && before != null && RoleChange.isRepeated(before, state);
         return repeats && !settings.rules().keeps(SafetyRule.REFUSAL_RAISES_EPOCH) ? Change.UPDATED : change;
     }
@@ -543,18 +378,6 @@ final class LocalReplicaState {
         return role.onLocalEnd(countedEnd());
     }
 
-    private void follow(PartitionState state) {
-        begin(state, false);
-        log.becomeFollower(state.leaderEpoch());
-        follower = FollowerRole.of(state);
-        truncation.onBecomeFollower(checkpointedHighWatermark).ifPresent(truncations::cut);
-        if (EarlierTails.mayEndInOne(state.mirror(), log.end().lastEpoch())
-                && highWatermark.offset() < log.end().offset()
-                && whyUncut().isEmpty()) {
-            truncations.cut(highWatermark.offset());
-        }
-    }
-
     private Advance update(PartitionState state, LeaderNow now) {
         if (known != null && !known.replicas().equals(state.replicas())) {
             // The bound does not cover a new replica, and the leader of an idle partition sends no other.
@@ -569,7 +392,7 @@ final class LocalReplicaState {
             provedBefore = leader.provedOffsets();
         }
         leader = null;
-        follower = null;
+        follower.endRole();
         idleError = error;
         highWatermark.forgetPosition();
         log.transactions().replicatedBound(0);
@@ -578,10 +401,6 @@ final class LocalReplicaState {
         awayTooLong = List.of();
         publish();
         tier.end();
-    }
-
-    private FollowerStep done() {
-        return new FollowerStep.Done(log.end(), log.startOffset(), highWatermark.offset());
     }
 
     private LogEnd countedEnd() {
@@ -602,7 +421,7 @@ final class LocalReplicaState {
     }
 
     private PartitionView view() {
-        Role role = leader != null ? Role.LEADER : follower != null ? Role.FOLLOWER : Role.NONE;
+        Role role = leader != null ? Role.LEADER : follower.follows() ? Role.FOLLOWER : Role.NONE;
         stable.update(highWatermark);
         return new PartitionView(
                 role,

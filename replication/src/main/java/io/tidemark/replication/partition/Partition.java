@@ -396,11 +396,11 @@ public final class Partition {
             return truncateAsFollower(leaderEpoch, result.diverging());
         }
         if (replica.missed().inherits(result)) {
-            inLock(() -> replica.inheritDeletions(leaderEpoch, result));
+            inLock(() -> replica.follower().inheritDeletions(leaderEpoch, result));
             // Without the lock, so that a change of role does not wait for the fsync.
             log.deletions().record();
         }
-        return lockedFollower(leaderEpoch, () -> replica.append(leaderEpoch, result));
+        return lockedFollower(leaderEpoch, () -> replica.follower().append(leaderEpoch, result));
     }
 
     /**
@@ -408,7 +408,8 @@ public final class Partition {
      * (I3).
      */
     public FollowerStep truncateAsFollower(int leaderEpoch, EpochEnd leaderEnd) {
-        return cutting(() -> lockedFollower(leaderEpoch, () -> replica.cutWhereDiverging(leaderEnd)));
+        return cutting(
+                () -> lockedFollower(leaderEpoch, () -> replica.follower().cutWhereDiverging(leaderEnd)));
     }
 
     /**
@@ -417,12 +418,14 @@ public final class Partition {
      * again.
      */
     public FollowerStep restartAsFollower(int leaderEpoch, long leaderLogStart) {
-        return cutting(() -> lockedFollower(leaderEpoch, () -> replica.restartIfOutOfRange(leaderLogStart)));
+        return cutting(
+                () -> lockedFollower(leaderEpoch, () -> replica.follower().restartIfOutOfRange(leaderLogStart)));
     }
 
     /** Empties the log and restarts it at the tier end, to which the leader has sent this follower. Not part of the API. */
     public FollowerStep restartFromTier(int leaderEpoch, RestartPoint point) {
-        return cutting(() -> lockedFollower(leaderEpoch, () -> replica.restartFromTier(point)));
+        return cutting(
+                () -> lockedFollower(leaderEpoch, () -> replica.follower().restartFromTier(point)));
     }
 
     /**
@@ -431,7 +434,7 @@ public final class Partition {
      * otherwise the response to an earlier fetch would be appended to the truncated log.
      */
     public DamageStep cutAtDamage(int leaderId) {
-        return lockedCutting(() -> replica.cutAtDamage(leaderId));
+        return lockedCutting(() -> replica.follower().cutAtDamage(leaderId));
     }
 
     /**
@@ -440,12 +443,12 @@ public final class Partition {
      */
     public Optional<DamageReport> damageReport() {
         boolean isSound = log.damage().isEmpty() && replica.missed().gap().isEmpty();
-        return isSound ? Optional.empty() : locked(replica::damageReport);
+        return isSound ? Optional.empty() : locked(replica.follower()::damageReport);
     }
 
     /** Where to fetch next; empty unless this replica follows. */
     public Optional<FollowerPosition> followerPosition() {
-        return locked(replica::followerPosition);
+        return locked(replica.follower()::followerPosition);
     }
 
     /** Handles a completed flush. This may advance the leader's high watermark. */
@@ -479,7 +482,7 @@ public final class Partition {
 
     /** Records that the given high watermark has been checkpointed. */
     public void onCheckpointed(long onDisk) {
-        inLock(() -> replica.onCheckpointed(onDisk));
+        inLock(() -> replica.follower().onCheckpointed(onDisk));
     }
 
     /** The number of truncations below the high watermark. Zero unless there was an unclean or a recovery election. */
@@ -584,7 +587,7 @@ public final class Partition {
     }
 
     private FollowerStep lockedFollower(int leaderEpoch, Supplier<FollowerStep> step) {
-        return locked(() -> replica.followsIn(leaderEpoch) ? step.get() : new FollowerStep.Fenced());
+        return locked(() -> replica.follower().followsIn(leaderEpoch) ? step.get() : new FollowerStep.Fenced());
     }
 
     /**

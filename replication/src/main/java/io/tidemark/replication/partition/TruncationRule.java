@@ -3,6 +3,8 @@ package io.tidemark.replication.partition;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.core.log.LogEnd;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import java.util.OptionalLong;
@@ -10,7 +12,7 @@ import java.util.OptionalLong;
 /**
  * Decides where a follower truncates its log. Pure.
  *
- * <p>{@link TruncationMode#LEADER_EPOCH}: nothing is truncated before the leader responds. The leader names its largest
+ * <p>{@link TruncationMode#LEADER_EPOCH}: except for {@link #onReturn}, nothing is truncated before the leader responds. The leader names its largest
  * epoch at or below the follower's last one, and that epoch's end offset. The follower truncates to that offset, or to
  * its own end of that epoch if that is lower, and fetches again until both agree (I3, KAFKA-6361).
  *
@@ -36,6 +38,13 @@ final class TruncationRule {
     OptionalLong onBecomeFollower(long checkpointedHighWatermark) {
         return mode == TruncationMode.HIGH_WATERMARK
                 ? OptionalLong.of(checkpointedHighWatermark)
+                : OptionalLong.empty();
+    }
+
+    /** The same for a replica that is neither in sync nor eligible, and so may have missed whole terms: see {@link EarlierTails}. */
+    OptionalLong onReturn(MirrorState mirror, LogEnd end, long highWatermark) {
+        return EarlierTails.mayEndInOne(mirror, end.lastEpoch()) && highWatermark < end.offset()
+                ? OptionalLong.of(highWatermark)
                 : OptionalLong.empty();
     }
 

@@ -65,7 +65,7 @@ final class DamagedFollowerTest {
     }
 
     // I1: whoever may be elected keeps what was committed, damaged or not
-    // Fails if: LocalReplicaState.cutAtDamage does not ask for the in-sync set
+    // Fails if: FollowerSide.cutAtDamage does not ask for the in-sync set
     @Test
     void shouldKeepItsLogWhileItIsInSync() {
         // given

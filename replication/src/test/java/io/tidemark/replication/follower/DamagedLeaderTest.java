@@ -41,7 +41,7 @@ final class DamagedLeaderTest {
     }
 
     // it leaves both sets, leadership moves, then it cuts and fetches again, and comes back in sync
-    // Fails if: LocalReplicaState.cutAtDamage takes an end shown in any epoch for one of this, or
+    // Fails if: FollowerSide.cutAtDamage takes an end shown in any epoch for one of this, or
     // ReplicaFetcherThread.follow
     // does not cut
     @Test

@@ -127,7 +127,7 @@ final class OutdatedFollowerTest {
         assertThat(deletions(3).forgottenBelow()).isEqualTo(FORGOTTEN);
     }
 
-    // Fails if: LocalReplicaState.restartIfOutdated() does not ask whyUncut()
+    // Fails if: FollowerSide.restartIfOutdated() does not ask whyUncut()
     @Test
     void shouldKeepItsLogWhileItMayBeElected() {
         missDeletions(3);

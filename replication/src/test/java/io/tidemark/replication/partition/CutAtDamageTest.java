@@ -32,7 +32,7 @@ final class CutAtDamageTest {
                 Movement.NONE);
     }
 
-    // Fails if: LocalReplicaState.cutAtDamage cuts a sound log
+    // Fails if: FollowerSide.cutAtDamage cuts a sound log
     @Test
     void shouldLeaveASoundLogAlone() {
         // given
@@ -44,7 +44,7 @@ final class CutAtDamageTest {
     }
 
     // below its own high watermark, for the leader has what was committed
-    // Fails if: LocalReplicaState.cutAtDamage refuses below the high watermark
+    // Fails if: FollowerSide.cutAtDamage refuses below the high watermark
     @Test
     void shouldCutBelowItsHighWatermarkWhenNobodyCountsOnIt() {
         // given
@@ -62,7 +62,7 @@ final class CutAtDamageTest {
     }
 
     // I1: a member of the in-sync or the eligible set may be elected
-    // Fails if: LocalReplicaState.cutAtDamage forgets the eligible set
+    // Fails if: FollowerSide.cutAtDamage forgets the eligible set
     @Test
     void shouldKeepWhatOthersCountOn() {
         // given
@@ -91,7 +91,7 @@ final class CutAtDamageTest {
     }
 
     // I8: a proposal for what it has proved may be on its way; no such one is granted in the next epoch
-    // Fails if: LocalReplicaState.cutAtDamage does not ask in which epoch the end was shown, or a stop makes it forget
+    // Fails if: FollowerSide.cutAtDamage does not ask in which epoch the end was shown, or a stop makes it forget
     // that
     @Test
     void shouldCutOnlyBeforeItsFirstFetchInALeaderEpoch() {
@@ -116,7 +116,7 @@ final class CutAtDamageTest {
     }
 
     // a leader refuses reads and keeps its log; leadership is to move
-    // Fails if: LocalReplicaState.cutAtDamage cuts whatever the role
+    // Fails if: FollowerSide.cutAtDamage cuts whatever the role
     @Test
     void shouldKeepItsLogWhenItDoesNotFollowThatLeader() {
         // given

@@ -76,7 +76,7 @@ final class PartitionFollowerTest {
     @Test
     void shouldAdoptTheLeadersLogStartNeverBeyondItsHighWatermark() {
         // I18
-        // Fails if: LocalReplicaState.append does not take the leader's log start over
+        // Fails if: FollowerSide.append does not take the leader's log start over
         log = MemoryLog.of(0, 0, 0, 0);
         Partition partition = follower(1, 5);
         partition.appendAsFollower(5, data(3, 2, ByteBuffer.allocate(0)));
@@ -221,7 +221,7 @@ final class PartitionFollowerTest {
     @Test
     void shouldCutToTheLastCheckpointedHighWatermarkInTheSeedsMode() {
         // S65, S60: the file says 1; in memory the high watermark has moved on to 3
-        // Fails if: LocalReplicaState.follow cuts to the high watermark in memory
+        // Fails if: FollowerSide.follow cuts to the high watermark in memory
         log = MemoryLog.of(0, 0, 0, 0);
         Partition partition = new Partition(log, 2, () -> 102, settings(TruncationMode.HIGH_WATERMARK), 1);
         partition.become(States.led(1, 5).at(1, 1, 2), 0);
@@ -240,7 +240,7 @@ final class PartitionFollowerTest {
     @Test
     void shouldCutNothingWhenTheCheckpointReachesBeyondTheLogInTheSeedsMode() {
         // S65: a target above the log's end is a no-op
-        // Fails if: LocalReplicaState.follow starts the log again at a checkpoint that it does not reach
+        // Fails if: FollowerSide.follow starts the log again at a checkpoint that it does not reach
         log = MemoryLog.of(0, 0, 0);
         Partition partition = new Partition(log, 2, () -> 102, settings(TruncationMode.HIGH_WATERMARK), 9);
         partition.become(States.led(1, 5).at(1, 1, 2), 0);
@@ -261,7 +261,7 @@ final class PartitionFollowerTest {
     @Test
     void shouldCopyALeaderAndRejoinItsHistory() {
         // KAFKA-6361 (bug 10) in small: broker 2 led epoch 1 alone and wrote; broker 1 leads epoch 2 without that
-        // Fails if: LocalReplicaState.cutWhereDiverging cuts nothing
+        // Fails if: FollowerSide.cutWhereDiverging cuts nothing
         MemoryLog leadersLog = MemoryLog.of(0, 0, 2, 2);
         Partition leader = new Partition(leadersLog, 1, () -> 101, ReplicaSettings.DEFAULTS, 0);
         leader.become(States.led(1, 2).replicas(1, 2).at(3, 1), 0);
@@ -283,7 +283,7 @@ final class PartitionFollowerTest {
     }
 
     // I3, I18: the leader was elected uncleanly, and never had the epoch of what retention has taken here
-    // Fails if: LocalReplicaState.cutWhereDiverging only cuts an empty log, which changes nothing, and is told the same
+    // Fails if: FollowerSide.cutWhereDiverging only cuts an empty log, which changes nothing, and is told the same
     // for ever
     @Test
     void shouldForgetTheLastEpochOfAnEmptiedLogThatDiverges() {
