@@ -26,6 +26,7 @@ final class AdminCalls {
     private final KnownBrokers brokers;
     private final PendingFutures futures;
     private final Duration timeout;
+    private volatile Lookup lastLookup = new Lookup(Metadata.NONE, 0);
 
     AdminCalls(ClusterClient cluster, KnownBrokers brokers, PendingFutures futures, Duration timeout) {
         this.cluster = cluster;
@@ -53,17 +54,32 @@ final class AdminCalls {
     record Leader(BrokerConnection connection, int epoch, String topicId) {}
 
     <T> CompletableFuture<T> atLeader(TopicPartition partition, BiConsumer<Leader, Consumer<Reply<T>>> call) {
+        AtomicBoolean isRetry = new AtomicBoolean();
         Wire.MetadataCall whoLeads = new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED);
-        return attempt(
-                Kind.QUESTION,
-                (broker, answer) -> broker.metadata(
-                        whoLeads,
-                        told -> cluster.loop()
-                                .execute(() -> askLeader(
-                                        Objects.requireNonNullElse(told.orNull(), Metadata.NONE),
-                                        partition,
-                                        call,
-                                        answer))));
+        return attempt(Kind.QUESTION, (broker, answer) -> {
+            Lookup last = lastLookup;
+            if (!isRetry.getAndSet(true) && last.serves(partition, cluster.clock().monotonicNs())) {
+                cluster.loop().execute(() -> askLeader(last.metadata(), partition, call, answer));
+                return;
+            }
+            broker.metadata(whoLeads, told -> cluster.loop().execute(() -> {
+                Metadata metadata = Objects.requireNonNullElse(told.orNull(), Metadata.NONE);
+                lastLookup = new Lookup(metadata, cluster.clock().monotonicNs());
+                askLeader(metadata, partition, call, answer);
+            }));
+        });
+    }
+
+    /**
+     * The leaders of one topic, which the next calls use for their first attempt. Otherwise a call for each partition would fetch all
+     * partitions each time. A broker that no longer leads refuses, and the retry looks again.
+     */
+    private record Lookup(Metadata metadata, long atNs) {
+        private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+        boolean serves(TopicPartition partition, long nowNs) {
+            return metadata.partition(partition) != null && nowNs - atNs < MAX_AGE.toNanos();
+        }
     }
 
     private <T> void askLeader(
