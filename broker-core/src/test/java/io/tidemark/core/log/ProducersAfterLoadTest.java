@@ -1,5 +1,9 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.log.internal.ProducerHistory;
+import io.tidemark.core.log.internal.RestartPoint;
+import io.tidemark.record.RecordBatch;
+import java.util.List;
 import static io.tidemark.core.log.LogRig.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,6 +71,23 @@ final class ProducersAfterLoadTest {
         rig.crash();
         check.run();
         assertThat(append(rig.log(), 1, wrapping(10, 1)).firstOffset()).isEqualTo(2_021);
+    }
+
+    /** Fails if: the old log's epochs outlive a restart, so that the snapshot seems to be of another history. */
+    @Test
+    void shouldKnowTheProducersOfARestartPointAfterACrash() {
+        append(rig.leader(), 0, Batches.of(new ProducerStamp(7, (short) 0, 0), "old"));
+        rig.restartCleanly();
+        ProducerStamp producer = new ProducerStamp(7, (short) 0, 1);
+        ProducerHistory tiered = rig.log().tiering().producersFrom(ByteBuffer.allocate(0));
+        tiered.apply(RecordBatch.at(Batches.at(9, 4, Batches.of(producer, "a")), 0));
+        rig.log().tiering().restartAt(new RestartPoint(10, 4, tiered.encode(10, 4), List.of()));
+
+        rig.crash();
+
+        rig.log().becomeLeader(5);
+        assertThat(rig.log().appendAsLeader(Batches.of(producer, "a"), 5))
+                .isEqualTo(new AppendResult.Duplicate(9, 9, rig.log().end()));
     }
 
     private static ByteBuffer wrapping(int sequence, int count) {
