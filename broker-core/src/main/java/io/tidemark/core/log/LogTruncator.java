@@ -267,7 +267,8 @@ final class LogTruncator {
         state.producers.unstable().publish();
         publishEmpty(Segment.create(state.space, offset, 0), offset);
         state.space.io().forceDirectory(state.space.directory());
-        // Not with the usual delay: after a crash, the old epochs would contradict the snapshot and the batches that follow.
+        // Not with the usual delay: after a crash, the old epochs would contradict the snapshot and the batches that
+        // follow.
         parts.epochWriter.write(LeaderEpochHistory.EMPTY);
     }
 

@@ -1,19 +1,19 @@
 package io.tidemark.core.log;
 
-import io.tidemark.core.log.internal.ProducerHistory;
-import io.tidemark.core.log.internal.RestartPoint;
-import io.tidemark.record.RecordBatch;
-import java.util.List;
 import static io.tidemark.core.log.LogRig.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.TieringConfig;
+import io.tidemark.core.log.internal.ProducerHistory;
+import io.tidemark.core.log.internal.RestartPoint;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a log knows of producers after it was loaded or cut. */

@@ -58,15 +58,18 @@ final class AdminCalls {
         Wire.MetadataCall whoLeads = new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED);
         return attempt(Kind.QUESTION, (broker, answer) -> {
             Lookup last = lastLookup;
-            if (!isRetry.getAndSet(true) && last.serves(partition, cluster.clock().monotonicNs())) {
+            if (!isRetry.getAndSet(true)
+                    && last.serves(partition, cluster.clock().monotonicNs())) {
                 cluster.loop().execute(() -> askLeader(last.metadata(), partition, call, answer));
                 return;
             }
-            broker.metadata(whoLeads, told -> cluster.loop().execute(() -> {
-                Metadata metadata = Objects.requireNonNullElse(told.orNull(), Metadata.NONE);
-                lastLookup = new Lookup(metadata, cluster.clock().monotonicNs());
-                askLeader(metadata, partition, call, answer);
-            }));
+            broker.metadata(
+                    whoLeads,
+                    told -> cluster.loop().execute(() -> {
+                        Metadata metadata = Objects.requireNonNullElse(told.orNull(), Metadata.NONE);
+                        lastLookup = new Lookup(metadata, cluster.clock().monotonicNs());
+                        askLeader(metadata, partition, call, answer);
+                    }));
         });
     }
 

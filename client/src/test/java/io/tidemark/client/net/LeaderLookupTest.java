@@ -17,7 +17,9 @@ final class LeaderLookupTest {
     private final FakeCluster brokers = new FakeCluster();
     private final Admin admin = new Admin(
             new Admin.Settings(List.of(FakeCluster.endpoint(2)), Duration.ofSeconds(30)),
-            new ClientRuntime(loop, loop, new NoJitter()), brokers, () -> {});
+            new ClientRuntime(loop, loop, new NoJitter()),
+            brokers,
+            () -> {});
 
     @Test
     void shouldLookUpATopicsLeadersOnceASecond() {
@@ -43,7 +45,8 @@ final class LeaderLookupTest {
     }
 
     private void listOffset(int partition, int withinMs) {
-        CompletableFuture<Long> offset = admin.listOffset(new TopicPartition(FakeCluster.TOPIC, partition), Wire.LogPosition.LATEST);
+        CompletableFuture<Long> offset =
+                admin.listOffset(new TopicPartition(FakeCluster.TOPIC, partition), Wire.LogPosition.LATEST);
         loop.advance(Duration.ofMillis(withinMs));
         assertThat(offset).isCompletedWithValue(FakeCluster.LATEST);
     }
