@@ -11,6 +11,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TxnProtocol;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.partition.LocalReplicaState.Published;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
@@ -111,6 +112,13 @@ final class LeaderAppends {
         if (refusal != null) {
             return refusal;
         }
+        if (mayMisjudgeSequences(now)
+                && RecordBatch.at(batches, batches.position()).producerId() >= 0) {
+            return refused(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "the leader of " + log.partition() + " is corrupt, and hands over to another replica",
+                    now);
+        }
         AppendResult result;
         try {
             result = write.apply(now.view().leaderEpoch());
@@ -121,6 +129,18 @@ final class LeaderAppends {
                 ? reads.originalAppendTimeMs(batches, same.firstOffset())
                 : LogReads.appendTimeMs(batches);
         return outcome(result, now, appendTimeMs);
+    }
+
+    /**
+     * A load or a truncation rebuilds the producer states from headers that may be wrong or unreadable, so this leader might write a retry twice or refuse the
+     * next batch for good. Producers wait for its successor, if it can have one.
+     */
+    private boolean mayMisjudgeSequences(Published now) {
+        PartitionState state = now.state();
+        return now.wasElectedCorrupt()
+                && state != null
+                && state.isr().size() > 1
+                && log.damage().isPresent();
     }
 
     private @Nullable LeaderAppend refusal(Published now, int clientLeaderEpoch, Acks acks) {

@@ -46,6 +46,7 @@ final class LocalReplicaState {
     private LeaderMode mode = LeaderMode.OWN;
 
     private @Nullable LeaderRole leader;
+    private boolean wasElectedCorrupt;
 
     /** The last leader epoch in which this replica stepped down without a push. */
     private int supersededEpoch = Integer.MIN_VALUE;
@@ -65,13 +66,15 @@ final class LocalReplicaState {
      * @param state the last state applied
      * @param mode the mode of that state
      * @param logStarts the followers' log start offsets; empty unless this replica leads
+     * @param wasElectedCorrupt whether the log had known corruption when this replica last became the leader
      */
     record Published(
             PartitionView view,
             ErrorCode idleError,
             @Nullable PartitionState state,
             LeaderMode mode,
-            SortedMap<Integer, Long> logStarts) {}
+            SortedMap<Integer, Long> logStarts,
+            boolean wasElectedCorrupt) {}
 
     LocalReplicaState(Log log, int localBrokerId, ReplicaSettings settings, long initialHighWatermark) {
         this.log = log;
@@ -91,7 +94,7 @@ final class LocalReplicaState {
         // Before anything is committed, and so cleanable.
         log.deletions().awaitReplicas(settings.deletionWaitMax());
         log.committedBound(highWatermark.offset());
-        this.published = new Published(view(), idleError, known, mode, NO_STARTS);
+        this.published = new Published(view(), idleError, known, mode, NO_STARTS, false);
     }
 
     Published published() {
@@ -318,7 +321,8 @@ final class LocalReplicaState {
             DeletionProgress progress = leader.deletions();
             log.deletions().holdFrom(Math.min(progress.deliveredBelow(), view.highWatermark()), progress.copiedBelow());
         }
-        Published now = new Published(view, idleError, known, mode, leader == null ? NO_STARTS : leader.logStarts());
+        Published now = new Published(
+                view, idleError, known, mode, leader == null ? NO_STARTS : leader.logStarts(), wasElectedCorrupt);
         if (!now.equals(before)) {
             published = now;
         }
@@ -363,6 +367,7 @@ final class LocalReplicaState {
     }
 
     private Advance lead(PartitionState state, long nowNs, Runnable firstAppends) {
+        wasElectedCorrupt = log.damage().isPresent();
         missed.onLeading();
         comparison.onLeading(nowNs);
         boolean follows = !mode.opensEpoch() && settings.rules().keeps(SafetyRule.MIRROR_REFUSES_WRITES);
