@@ -168,17 +168,20 @@ final class ConsumerGroup extends Group {
 
     private Response respond(String id, String oldId, ConsumerMember old, ConsumerHeartbeat request) {
         TopicSharing sharing = new TopicSharing(stored, stored.consumerMembers().size());
-        Step step = (each, epoch) -> Reconciliation.next(each, epoch, request, stored::isOwned, shard.rules);
+        long nowMs = shard.now.monotonicMs();
+        Step step = (each, epoch) -> {
+            Ownership due = Reconciliation.next(each, epoch, request, stored::isOwned, shard.rules);
+            return !due.revoking().isEmpty() && unconfirmed.defersRevocation(id, request, nowMs)
+                    ? each.ownership()
+                    : due;
+        };
         ConsumerMember member =
                 advance(id, oldId, updated(old, request, sharing), sharing, request.groupPatterns(), step);
         Ownership next = member.ownership();
         ConsumerTiming timing = renewTimers(id, old.ownership(), member);
-        long nowMs = shard.now.monotonicMs();
         boolean isChanged =
                 !next.assigned().keySet().equals(old.ownership().assigned().keySet());
-        if (isChanged && request.epoch() == next.epoch()) {
-            unconfirmed.add(id, nowMs + timing.sessionTimeoutMs());
-        }
+        unconfirmed.onResponse(id, request, old.ownership(), next, nowMs + timing.sessionTimeoutMs());
         // A full request follows an error or a timeout, so the member may have missed its assignment (KAFKA-16367).
         boolean sendsAssignment = unconfirmed.needsRepeat(id, request, next, nowMs)
                 || isFull(request)

@@ -55,6 +55,36 @@ final class ConsumerGroupTest {
         assertThat(beat(A, 1, null)).isEqualTo(assigned(A, 1, orders(0, 2)));
     }
 
+    /** The response that gives B its partitions may be lost, and C then needs one of them. */
+    private void startRevocationOfAnUnconfirmedGrant() {
+        startRevocation();
+        beat(A, 1, orders(0, 2));
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 2, orders(1, 3)));
+        beat(id("c"), 0, orders());
+    }
+
+    /** librdkafka confirms only an assignment that differs from the one it has. */
+    @Test
+    void shouldRevokeAGrantOnlyOnceTheMemberHasConfirmedIt() {
+        startRevocationOfAnUnconfirmedGrant();
+
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 2, orders(1, 3)));
+        assertThat(beat(B, 2, orders(1, 3))).isEqualTo(assigned(B, 2, orders(1)));
+    }
+
+    @Test
+    void shouldWaitForThatConfirmationForOneSessionAtMost() {
+        startRevocationOfAnUnconfirmedGrant();
+        shard.advance(TestShard.SESSION - 1);
+        beat(A, 2, null);
+        beat(id("c"), 3, null);
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 2, orders(1, 3)));
+
+        shard.advance(1);
+
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 2, orders(1)));
+    }
+
     @Test
     void shouldHandOverAPartitionOnlyAfterItsOwnerHasConfirmed() {
         startRevocation();
