@@ -48,7 +48,7 @@ final class AbortIndexes {
             long firstNeeded = Math.min(Math.max(segment.base(), firstAbortOffset), endOffset);
             Optional<ProducerSnapshot> snapshot = rebuild.newest(view, firstNeeded);
             if (replay == null || (snapshot.isPresent() && snapshot.get().endOffset() > replay.nextOffset())) {
-                replay = new ProducerReplay(view, new ProducerStates(), snapshot);
+                replay = new ProducerReplay(view, new ProducerStates(), snapshot, 0);
             }
             replay.upTo(segment.base(), entry -> {});
             Writer writer = new Writer(segment.aborts());

@@ -118,9 +118,11 @@ final class LogLoader {
         snapshots.deleteAbove(view.end().offset());
         ProducerStates producers = new ProducerStates(context.limits());
         ProducerRebuild rebuild = new ProducerRebuild(snapshots);
-        rebuild.run(view, producers);
+        List<Segment> suspects = rebuild.run(view, producers, Long.MAX_VALUE);
         AbortIndexes.load(view, abortFiles, producers.firstAbortOffset(), rebuild);
-        return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps, foundLog);
+        SegmentedLog log = new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps, foundLog);
+        log.scrubNow(suspects);
+        return log;
     }
 
     /** Then the recovery sees every epoch. The epoch file is written with a delay, so a young log that lacks it is not damaged. */

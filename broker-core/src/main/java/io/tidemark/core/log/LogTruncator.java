@@ -213,7 +213,8 @@ final class LogTruncator {
         segment.truncateTo(endOffset, cut.position());
         parts.snapshots.deleteAbove(endOffset);
         if (!state.producers.truncateTo(endOffset)) {
-            parts.rebuild.run(state.view(), state.producers);
+            long firstFreshOffset = Math.max(state.firstFreshOffset(), segment.base());
+            new SegmentScrubber(state).scrubNow(parts.rebuild.run(state.view(), state.producers, firstFreshOffset));
         }
     }
 

@@ -14,12 +14,18 @@ final class ProducerRebuild {
         this.snapshots = snapshots;
     }
 
-    /** Makes {@code producers} what the log's batches say, up to the end of {@code view}. */
-    void run(LogView view, ProducerStates producers) throws IOException {
-        ProducerReplay replay = new ProducerReplay(view, producers, newest(view, Long.MAX_VALUE));
+    /**
+     * Makes {@code producers} what the log's batches say, up to the end of {@code view}.
+     *
+     * @param firstTrustedOffset the CRCs of the batches below this are checked
+     * @return the segments that the caller must scrub, so that a replica with wrong states knows that it is corrupt
+     */
+    List<Segment> run(LogView view, ProducerStates producers, long firstTrustedOffset) throws IOException {
+        ProducerReplay replay = new ProducerReplay(view, producers, newest(view, Long.MAX_VALUE), firstTrustedOffset);
         replay.upTo(view.end().offset(), entry -> {});
         producers.unstable().locate(offset -> positionOf(view, offset));
         producers.unstable().publish();
+        return replay.suspects();
     }
 
     /** The newest snapshot that belongs to this history and is not named above {@code maxOffset}. */

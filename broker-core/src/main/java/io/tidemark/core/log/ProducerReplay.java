@@ -8,25 +8,37 @@ import io.tidemark.model.TxnMarker;
 import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies a log's stored batches to producer states, from a snapshot on. It reads headers; only a batch that opens or ends a transaction is
- * read whole and checked, because a flipped bit there would block or mislead readers.
+ * Applies a log's stored batches to producer states, from a snapshot on. A corrupt batch is applied by its header, which is most likely
+ * intact, and makes its segment a {@linkplain #suspects() suspect}. But it opens no transaction and commits none, because a flipped bit
+ * there would block or mislead readers.
  */
 final class ProducerReplay {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
 
     private final LogView view;
     private final ProducerStates producers;
+    private final long firstTrustedOffset;
+    private final List<Segment> suspects = new ArrayList<>();
     private long nextOffset;
+    private boolean isSuspect;
 
-    /** Sets the states to the snapshot; without one, the replay begins with the first segment. */
-    ProducerReplay(LogView view, ProducerStates producers, Optional<ProducerSnapshot> snapshot) {
+    /**
+     * Sets the states to the snapshot; without one, the replay begins with the first segment.
+     *
+     * @param firstTrustedOffset from here on, only batches that open or end a transaction are read beyond their headers
+     */
+    ProducerReplay(
+            LogView view, ProducerStates producers, Optional<ProducerSnapshot> snapshot, long firstTrustedOffset) {
         this.view = view;
+        this.firstTrustedOffset = firstTrustedOffset;
         this.producers = producers;
         this.nextOffset = snapshot.map(ProducerSnapshot::endOffset)
                 .orElse(view.segments().first().base());
@@ -39,12 +51,21 @@ final class ProducerReplay {
         return nextOffset;
     }
 
+    /** The segments in which a CRC was wrong or the offsets did not follow each other. The states may be wrong if one is corrupt. */
+    List<Segment> suspects() {
+        return List.copyOf(suspects);
+    }
+
     /** Goes on to {@code endOffset}, the base of a segment or the end of the log, and passes on each aborted transaction. */
     void upTo(long endOffset, AbortIndex.Sink aborted) throws IOException {
         Segment segment = nextOffset < endOffset ? view.segments().startFor(nextOffset) : null;
         while (segment != null && segment.base() < endOffset) {
             Segment current = segment;
+            isSuspect = false;
             segment.scanSound(segment.scanStart(nextOffset), scan -> replay(current, scan, endOffset, aborted));
+            if (isSuspect || nextOffset != Math.min(endOffset, view.upperOffset(segment))) {
+                suspects.add(segment);
+            }
             segment = view.segments().after(segment.base());
         }
         skipTo(endOffset);
@@ -58,6 +79,7 @@ final class ProducerReplay {
             if (batch.lastOffset() >= endOffset) {
                 continue;
             }
+            isSuspect |= batch.baseOffset() > nextOffset;
             skipTo(batch.baseOffset());
             nextOffset = Math.max(nextOffset, batch.nextOffset());
             AbortIndex.Entry entry = batch.baseOffset() >= fromOffset ? apply(segment, scan) : null;
@@ -84,11 +106,13 @@ final class ProducerReplay {
         RecordBatch batch = scan.header();
         long position = segment.startPosition() + scan.position();
         boolean isOpen = batch.isTransactional() && producers.hasOpenTransaction(batch.producerId());
+        boolean opensOrEnds = batch.isControl() || (batch.isTransactional() && !isOpen);
+        boolean isCorrupt = (opensOrEnds || batch.baseOffset() < firstTrustedOffset) && !scan.isCrcValid();
+        isSuspect |= isCorrupt;
         if (!batch.isControl()) {
-            boolean opens = batch.isTransactional() && !isOpen;
-            return !opens || scan.isCrcValid() ? producers.onAppended(batch, position) : null;
+            return opensOrEnds && isCorrupt ? null : producers.onAppended(batch, position);
         }
-        if (scan.isCrcValid()) {
+        if (!isCorrupt) {
             return batch.sizeBytes() <= MarkerBatch.MAX_BYTES ? producers.onAppended(scan.whole(), position) : null;
         }
         if (!isOpen) {

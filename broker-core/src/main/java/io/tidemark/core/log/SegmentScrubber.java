@@ -5,6 +5,8 @@ import io.tidemark.core.log.segment.Examination;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,14 +44,7 @@ final class SegmentScrubber {
         entered = segment;
         truncationsThen = truncations;
         try {
-            Examination.Finding finding = segment.examine(new Examination(
-                    at.position(),
-                    at.lastBefore(),
-                    Long.MAX_VALUE,
-                    maxBytes,
-                    view.publishedBytes(segment),
-                    view.upperOffset(segment),
-                    state.health.expectation(view, state.config())));
+            Examination.Finding finding = examine(view, segment, at, maxBytes);
             return finding == null || state.truncations() != truncations
                     ? behind(segment, false)
                     : settled(view, segment, at, finding, truncations);
@@ -60,6 +55,32 @@ final class SegmentScrubber {
             }
             return behind(segment, isUnreadable);
         }
+    }
+
+    /** Checks those segments at once, even if they are not due. For a caller that keeps the log from changing, and fails if a read does. */
+    void scrubNow(List<Segment> segments) throws IOException {
+        LogView view = state.lastView();
+        for (Segment segment : segments) {
+            ScrubPoint at = ScrubPoint.frontOf(segment.base());
+            for (int found = 0; found < LogHealth.MAX_REMEMBERED && at.segmentBase() == segment.base(); found++) {
+                Examination.Finding finding = Objects.requireNonNull(examine(view, segment, at, Integer.MAX_VALUE));
+                at = settled(view, segment, at, finding, state.truncations())
+                        .next()
+                        .orElseThrow();
+            }
+        }
+    }
+
+    private Examination.@Nullable Finding examine(LogView view, Segment segment, ScrubPoint at, int maxBytes)
+            throws IOException {
+        return segment.examine(new Examination(
+                at.position(),
+                at.lastBefore(),
+                Long.MAX_VALUE,
+                maxBytes,
+                view.publishedBytes(segment),
+                view.upperOffset(segment),
+                state.health.expectation(view, state.config())));
     }
 
     /** A segment that was written anew, or cut and filled again, has its name and not its positions. */

@@ -248,6 +248,11 @@ final class SegmentedLog implements Log {
         return scrub.scrub(from, maxBytes);
     }
 
+    /** For the loader, before anybody uses the log. */
+    void scrubNow(List<Segment> segments) throws IOException {
+        new SegmentScrubber(state).scrubNow(segments);
+    }
+
     /** See {@link LogState#age}. */
     void age() {
         state.age();
