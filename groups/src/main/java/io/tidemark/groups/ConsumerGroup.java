@@ -181,7 +181,9 @@ final class ConsumerGroup extends Group {
         ConsumerTiming timing = renewTimers(id, old.ownership(), member);
         boolean isChanged =
                 !next.assigned().keySet().equals(old.ownership().assigned().keySet());
-        unconfirmed.onResponse(id, request, old.ownership(), next, nowMs + timing.sessionTimeoutMs());
+        if (isChanged || request.owned() != null) {
+            unconfirmed.onResponse(id, request, old.ownership(), next, nowMs + timing.sessionTimeoutMs());
+        }
         // A full request follows an error or a timeout, so the member may have missed its assignment (KAFKA-16367).
         boolean sendsAssignment = unconfirmed.needsRepeat(id, request, next, nowMs)
                 || isFull(request)

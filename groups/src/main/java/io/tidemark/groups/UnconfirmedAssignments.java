@@ -15,7 +15,7 @@ final class UnconfirmedAssignments {
     /** By member id. A client does not confirm what it had already, so there must be an end. */
     private final Map<String, Long> untilMs = new TreeMap<>();
 
-    /** Those of them that have not reported their partitions since they were given further ones. */
+    /** The members that have not reported their partitions since they were given further ones. */
     private final Set<String> granted = new TreeSet<>();
 
     void add(String id, long endMs) {
