@@ -71,7 +71,7 @@ final class ProducerCheck {
             List<BatchMark> own = history.stream()
                     .filter(batch -> batch.details().producerId() == id)
                     .toList();
-            if (!fits(known.get(id), own)) {
+            if (!fits(known.get(id), own) && !excusesCorrupt()) {
                 throw TierRule.R7.violation("broker " + replica.brokerId() + " of " + log.partition() + " has "
                         + known.get(id) + " for producer " + id + ", whose batches are "
                         + own.stream().map(BatchMark::text).toList());
@@ -111,6 +111,11 @@ final class ProducerCheck {
             }
         }
         return open;
+    }
+
+    /** Whether the replica has a flipped bit. Its repair is a truncation, after which it is checked again. */
+    private boolean excusesCorrupt() {
+        return log.excuses().useIf(Excuse.CORRUPT_PRODUCERS, replica.isBehindDamage(replica.logEnd() - 1));
     }
 
     /** Whether the batch is gone from both the replica and the tier. */

@@ -317,13 +317,12 @@ final class TieredLog {
                 : Optional.of("without the tiered " + tiered.text() + " of epoch " + tiered.epoch());
     }
 
-    /** Returns false if it has to be repeated, as for a last batch that is not committed yet, or a log that has yet to be repaired. */
+    /** Returns false if it has to be repeated, as for a last batch that is not committed yet. A repair repeats it too. */
     private boolean checkProducers(ReplicaMirror mirror) {
         BatchMark last = mirror.batches().get(mirror.batches().size() - 1);
         Optional<Partition> replica = replica(mirror);
         if (replica.isEmpty()
                 || mirror.logEnd() != last.lastOffset() + 1
-                || mirror.isBehindDamage(last.lastOffset())
                 || !committed().contains(last)) {
             return false;
         }
