@@ -57,4 +57,17 @@ final class CommittedOnceTest {
                 .hasMessageContaining("I2: broker 2 shows other@0 of epoch 1")
                 .hasMessageContaining("m0@0 of epoch 0 was committed");
     }
+
+    // Fails if: an unclean election turns CommittedOnce off for the batches that are committed after it
+    @Test
+    void shouldFindThatAnotherRecordIsShownAfterAnUncleanElection() {
+        rig.record(second);
+        PartitionState unclean = rig.record(CheckRig.state(1, 2, 2, 1));
+        rig.replica(1).cutTo(0).append(2, "m1").shows(unclean, Role.LEADER, 1);
+        rig.check(nothingMore);
+
+        rig.replica(1).cutTo(0).append(3, "other").shows(rig.record(CheckRig.state(1, 3, 3, 1)), Role.LEADER, 1);
+
+        assertThatThrownBy(() -> rig.check(nothingMore)).hasMessageContainingAll("I2", "m1@0 of epoch 2 was committed");
+    }
 }

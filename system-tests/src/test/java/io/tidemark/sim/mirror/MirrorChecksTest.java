@@ -90,6 +90,38 @@ final class MirrorChecksTest {
                 .hasMessageContaining("is stopped without a cause");
     }
 
+    // Fails if: StopCause accepts any reason once the source has lost a record; Comparison skips a stopped mirror
+    @Test
+    void shouldJudgeTheReasonAndTheRecordsOfAStoppedMirror() {
+        MirrorRig rig = caughtUp(SafetyRules.ALL);
+        rig.source.reelect(3);
+        var unused = rig.awaitStop();
+
+        assertThat(StopCause.of(rig.link, rig.log(), "was truncated")).contains(StopCause.LOST_RECORDS);
+        assertThat(StopCause.of(rig.link, rig.log(), "ZooKeeper was restored")).isEmpty();
+        assertThatThrownBy(() -> compareWithNothingRead(rig, 5)).hasMessageContainingAll("M1", "lacks");
+    }
+
+    // Fails if: Comparison skips a failed-over partition
+    @Test
+    void shouldCompareTheCopiedRecordsAfterAFailover() {
+        MirrorRig rig = failedOver(SafetyRules.ALL);
+
+        assertThatThrownBy(() -> compareWithNothingRead(rig, 2)).hasMessageContainingAll("M1", "lacks", "kept");
+    }
+
+    // Fails if: Comparison leaves out all keys of a compacted partition whose source has lost a record
+    @Test
+    void shouldCompareTheOtherKeysAfterTheSourcesLoss() {
+        MirrorRig rig = new MirrorRig(Origin.KAFKA_4, 0, "cleanup.policy=compact");
+        rig.write(3);
+        rig.source.reelect(2);
+        rig.createLink();
+        rig.settle();
+
+        assertThatThrownBy(() -> compareWithNothingRead(rig, 2)).hasMessageContainingAll("M1", "has caught up with []");
+    }
+
     // Fails if: Comparison skips a partition whose source has lost a record
     @Test
     void shouldCompareAPromotionAfterTheSourcesLoss() {
@@ -261,6 +293,10 @@ final class MirrorChecksTest {
         rig.write(5);
         rig.settle();
         return rig;
+    }
+
+    private static void compareWithNothingRead(MirrorRig rig, long endOffset) {
+        new Comparison(rig.log(), List.of(), endOffset, new MissingRecords(rig.log(), endOffset, false)).check(false);
     }
 
     private static void playFinale(MirrorRig rig) {

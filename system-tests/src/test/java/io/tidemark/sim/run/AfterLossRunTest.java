@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import static io.tidemark.sim.run.WrittenPlans.assertFoundAfter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.FlushMode;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -39,6 +41,9 @@ final class AfterLossRunTest {
 
     /** The clients work for a second or more after the brokers are back. */
     private static final int LENGTH_MS = 3_500;
+
+    private static final String ALL_WIPED =
+            "brokers 3 session 600ms lag 400ms\nlength 3s\n" + each(1, 3, "at 300ms wipe %d down 20ms");
 
     // Fails if: ReplicaFetcherThread or LocalReplicaState acknowledges a batch of a transaction before its fsync
     @Test
@@ -73,12 +78,80 @@ final class AfterLossRunTest {
         "LOST_GROUP_RECORDS, COMMIT_CHECKS_MEMBER, FencedCommits, 200"
     })
     void shouldFindAPlantedFaultAfterAllDisksWereLost(Excuse used, SafetyRule waived, String check, int atMs) {
-        boolean isFound = plans(SafetyRules.without(waived), used == Excuse.LOST_GROUP_RECORDS)
-                .map(plan -> run(wiped(plan, atMs)))
-                .anyMatch(result -> result.violated().equals(Optional.of(check))
-                        && result.excuses().contains(used));
+        boolean hasGroups = used == Excuse.LOST_GROUP_RECORDS;
+        long seed = plans(SafetyRules.without(waived), hasGroups)
+                .filter(plan -> run(wiped(plan, atMs)).isFoundAfter(check, used))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + check + " after " + used + " in " + SEEDS + " seeds"))
+                .seed();
 
-        assertThat(isFound).as("%s after %s in %d seeds", check, used, SEEDS).isTrue();
+        assertThat(plans(SafetyRules.ALL, hasGroups).filter(plan -> plan.seed() == seed))
+                .singleElement()
+                .satisfies(plan -> assertThat(run(wiped(plan, atMs)).violated())
+                        .as("seed %d without the fault", seed)
+                        .isEmpty());
+    }
+
+    @Test
+    void shouldFindTheEndOfAFencedProducerAfterLostState() {
+        String plan = producers(4, "v2")
+                + each(300, 303, "at 1500ms duplicate %d -> txn-coordinator permille 900 late 150ms for 2s");
+
+        assertFoundAfter(Excuse.LOST_TXN_STATE, SafetyRule.END_CHECKS_EPOCH, "FencedEnds", ALL_WIPED + plan);
+    }
+
+    @Test
+    void shouldFindAWrongOutcomeAfterLostState() {
+        String plan = producers(6, "v1")
+                + each(1, 3, "at 1500ms duplicate txn-coordinator -> %d permille 900 late 150ms for 2s");
+
+        assertFoundAfter(Excuse.LOST_TXN_STATE, SafetyRule.MARKER_APPLIED_ONCE, "TrueOutcomes", ALL_WIPED + plan);
+    }
+
+    @Test
+    void shouldFindAPartialTransactionAfterLostState() {
+        String plan = producers(6, "v1")
+                + each(1, 3, "at 2000ms hold fetch %d -> txn-coordinator for 200ms")
+                + "at 2190ms crash txn-coordinator down 900ms\n";
+
+        assertFoundAfter(
+                Excuse.LOST_TXN_STATE, SafetyRule.MARKERS_AFTER_DECISION, "WholeTransactions", ALL_WIPED + plan);
+    }
+
+    @Test
+    void shouldFindAReadOfAnOpenTransactionAfterLostRecords() {
+        String plan = "racks 3\n"
+                + producers(3, "v1")
+                + each(350, 351, "txn-consumer %d kafka bytes 10000")
+                + each(
+                        1,
+                        3,
+                        "at 0ms hold kafka-fetch 350 -> %1$d for 1800ms; at 0ms hold kafka-fetch 351 -> %1$d for 1800ms");
+
+        assertFoundAfter(
+                Excuse.LOST_TXN_RECORDS, SafetyRule.FOLLOWER_SERVES_STABLE, "CommittedReads", ALL_WIPED + plan);
+    }
+
+    @Test
+    void shouldFindTwoOwnersAfterAGroupsRecordsWereLost() {
+        String plan = """
+                client 100 acks all idempotence on partition 5 rate 3
+                member 200 group a consumer instance 0 start 0ms
+                member 201 group a consumer instance 0 start 2200ms
+                """;
+
+        assertFoundAfter(Excuse.LOST_GROUP_RECORDS, SafetyRule.ASSIGNED_WHEN_RELEASED, "OneOwner", ALL_WIPED + plan);
+    }
+
+    private static String producers(int count, String protocol) {
+        return each(300, 299 + count, "txn-producer %d " + protocol + " timeout 300ms");
+    }
+
+    /** The statement once for each of these hosts. */
+    private static String each(int first, int last, String statement) {
+        return IntStream.rangeClosed(first, last)
+                .mapToObj(id -> statement.formatted(id) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static Stream<SimPlan> plans(SafetyRules rules, boolean hasGroups) {
@@ -133,5 +206,9 @@ final class AfterLossRunTest {
         return outcome;
     }
 
-    private record Outcome(Optional<String> violated, Set<Excuse> excuses) {}
+    private record Outcome(Optional<String> violated, Set<Excuse> excuses) {
+        boolean isFoundAfter(String check, Excuse used) {
+            return violated.equals(Optional.of(check)) && excuses.contains(used);
+        }
+    }
 }

@@ -92,6 +92,26 @@ final class ExcusedRunTest {
         assertThat(result.counts().judged().excuses()).containsKey(Excuse.LAST_COPY_DAMAGED);
     }
 
+    // Fails if: SimRun takes a run without its final checks for a clean one
+    @Test
+    void shouldNotJudgeARunWhoseInternalTopicWasReplaced() {
+        RunResult result = run(1, """
+                brokers 3 session 600ms lag 400ms
+                member 200 group a eager instance 0 start 0ms
+                length 3s
+                at 0ms zk-early-backup
+                at 598ms wipe 1 down 200ms
+                at 598ms wipe 2 down 200ms
+                at 598ms wipe 3 down 200ms
+                at 600ms zk-restore unannounced down 1ms
+                """);
+
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        RunResult.NotJudged.class,
+                        unfinished -> assertThat(unfinished.reason()).isEqualTo(Excuse.REPLACED_INTERNAL_TOPIC));
+    }
+
     // Fails if: a run ends without its final checks when the last copy is damaged
     @Test
     void shouldFindADuplicateAfterTheLastCopyWasDamaged() {

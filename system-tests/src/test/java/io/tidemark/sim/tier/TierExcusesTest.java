@@ -16,6 +16,7 @@ import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.replication.partition.LeaderAppend;
+import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.sim.SimStore;
 import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.check.Violation;
@@ -67,6 +68,16 @@ final class TierExcusesTest {
             new ReadChecks(rig.tiers.checks().log(PARTITION).orElseThrow())
                     .checkFetch(new Probe.Fetch(PARTITION, offset, 1, Isolation.READ_COMMITTED, ""), fetched);
         });
+    }
+
+    @Test
+    void shouldCheckASearchAfterALoss() {
+        TierRig rig = new TierRig();
+        loseRecords(rig);
+        ReadChecks checks = new ReadChecks(rig.tiers.checks().log(PARTITION).orElseThrow());
+
+        assertThatThrownBy(() -> checks.checkSearch(0, new OffsetLookup.Found(2, 0)))
+                .hasMessageContainingAll("R6", "misses the record at 0");
     }
 
     @Test
