@@ -73,7 +73,7 @@ final class ScriptedProducer {
     private void onAnswered(int broker, String value, List<Produce.Result> results) {
         Produce.Result result = results.get(0);
         if (result.error() == ErrorCode.NONE) {
-            checks.acknowledged(broker, SimCluster.PARTITION, result.baseOffset(), value);
+            checks.acknowledged(broker, SimCluster.PARTITION, result.baseOffset(), value, null);
         }
     }
 

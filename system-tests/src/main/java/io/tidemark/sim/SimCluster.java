@@ -33,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A whole cluster on one thread: hosts with brokers, a network, a ZooKeeper, and a producer whose acknowledgements are the
@@ -544,8 +545,14 @@ public final class SimCluster {
 
     /** A broker says for acks=all that it has the record: from now on it may not be lost. */
     public void acknowledging(int brokerId, TopicPartition partition, long offset, String value) {
+        acknowledging(brokerId, partition, offset, value, null);
+    }
+
+    /** The same in a response for several partitions, whose request found that state. */
+    public void acknowledging(
+            int brokerId, TopicPartition partition, long offset, String value, @Nullable PartitionState atArrival) {
         world.note(() -> "broker " + brokerId + " acknowledges " + value + "@" + offset + " of " + partition);
-        checks.acknowledged(brokerId, partition, offset, value);
+        checks.acknowledged(brokerId, partition, offset, value, atArrival);
         if (partition.equals(PARTITION)) {
             acked.add(offset, value);
         }

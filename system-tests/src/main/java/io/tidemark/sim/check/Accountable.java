@@ -399,6 +399,13 @@ final class Accountable {
                 .anyMatch(state -> state.partitionEpoch() > earlier.partitionEpoch() && !state.isReplica(brokerId));
     }
 
+    /** The recorded states with a partition epoch between those two. */
+    Stream<PartitionState> recordedBetween(PartitionState first, PartitionState last) {
+        return states.stream()
+                .filter(state -> state.partitionEpoch() > first.partitionEpoch()
+                        && state.partitionEpoch() < last.partitionEpoch());
+    }
+
     /** How many batches were ever committed. */
     int size() {
         return inOrder.size();

@@ -3,6 +3,7 @@ package io.tidemark.sim.check;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * it as the state's min ISR says, in sync mode durably (I6, I8, I13). A copy that a disaster took since the record's leader epoch began had
  * been proved, and counts. So does one that a reassignment has taken away since: {@link InSyncHolds} looks at those that remain.
  *
- * <p>The high watermark may pass a record and the leader adopt another state within one event: then the state before it counts.
+ * <p>The high watermark may pass a record and the leader adopt another state within one event: then the state before it counts. A response for
+ * several partitions waits for the slowest, so each state counts in which its broker has led since the request arrived.
  */
 final class AckedByEnough implements Invariant {
     private final FlushMode flushMode;
@@ -31,18 +33,30 @@ final class AckedByEnough implements Invariant {
         for (Acknowledged answer : look.acknowledged()) {
             ReplicaMirror leader = look.mirrors().of(answer.partition(), answer.brokerId());
             // What a process held that ended within the event of its answer was not seen any more.
-            if (leader != null && leader.isRunning() && binds(look, answer, leader)) {
-                check(look, answer, leader.stateBefore());
+            if (leader == null || !leader.isRunning()) {
+                continue;
+            }
+            List<PartitionState> states = statesThatCount(look, answer, leader);
+            if (states.stream().allMatch(state -> look.binds(answer.partition(), state.leaderEpoch()))) {
+                check(look, answer, states);
             }
         }
     }
 
-    private static boolean binds(Look look, Acknowledged answer, ReplicaMirror leader) {
-        return Stream.of(answer.confirmed(), leader.stateBefore())
-                .allMatch(state -> state == null || look.binds(answer.partition(), state.leaderEpoch()));
+    private static List<PartitionState> statesThatCount(Look look, Acknowledged answer, ReplicaMirror leader) {
+        PartitionState first = answer.atArrival();
+        PartitionState last = answer.confirmed();
+        Stream<PartitionState> whileWaiting = first == null || last == null
+                ? Stream.ofNullable(first)
+                : Stream.concat(
+                        Stream.of(first), look.accountable(answer.partition()).recordedBetween(first, last));
+        return Stream.concat(
+                        Stream.concat(Stream.ofNullable(last), Stream.ofNullable(leader.stateBefore())),
+                        whileWaiting.filter(state -> state.leader() == answer.brokerId()))
+                .toList();
     }
 
-    private void check(Look look, Acknowledged answer, @Nullable PartitionState before) {
+    private void check(Look look, Acknowledged answer, List<PartitionState> states) {
         Optional<BatchMark> batch = look.accountable(answer.partition()).at(answer.offset());
         RecordMark record = batch.map(found -> found.recordAt(answer.offset())).orElse(null);
         if (record == null || !answer.value().equals(record.value())) {
@@ -53,7 +67,7 @@ final class AckedByEnough implements Invariant {
         }
         // A batch that its producer repeats may have been committed in an earlier epoch.
         int epoch = batch.orElseThrow().epoch();
-        if (!isEnough(look, answer, epoch, answer.confirmed()) && !isEnough(look, answer, epoch, before)) {
+        if (states.stream().noneMatch(state -> isEnough(look, answer, epoch, state))) {
             throw new Violation(
                     name(),
                     "I13: " + text(answer) + ", which too few members hold" + durably() + " of what it had confirmed: "
@@ -61,10 +75,7 @@ final class AckedByEnough implements Invariant {
         }
     }
 
-    private boolean isEnough(Look look, Acknowledged answer, int epoch, @Nullable PartitionState confirmed) {
-        if (confirmed == null) {
-            return false;
-        }
+    private boolean isEnough(Look look, Acknowledged answer, int epoch, PartitionState confirmed) {
         int copies = 0;
         for (Member member : confirmed.isr()) {
             boolean holds = holds(look, answer, member.brokerId())

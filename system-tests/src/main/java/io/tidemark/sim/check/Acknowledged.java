@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
  * A broker answered acks=all with success for one record.
  *
  * @param confirmed the state that the broker had adopted when it answered; null if it had none
+ * @param atArrival its state when the request arrived; null unless the response may have waited for other partitions
  */
 record Acknowledged(
         int brokerId,
         TopicPartition partition,
         long offset,
         String value,
-        @Nullable PartitionState confirmed) {}
+        @Nullable PartitionState confirmed,
+        @Nullable PartitionState atArrival) {}

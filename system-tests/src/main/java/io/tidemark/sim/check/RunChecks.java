@@ -255,11 +255,12 @@ public final class RunChecks {
     }
 
     /** A broker answers acks=all with success for a record at this moment; to be told before the answer leaves the broker. */
-    public void acknowledged(int brokerId, TopicPartition partition, long offset, String value) {
+    public void acknowledged(
+            int brokerId, TopicPartition partition, long offset, String value, @Nullable PartitionState atArrival) {
         RunningBroker process = observed.running(brokerId);
         Partition replica = process == null ? null : process.replica(partition);
         PartitionState confirmed = replica == null ? null : replica.state().orElse(null);
-        acknowledged.add(new Acknowledged(brokerId, partition, offset, value, confirmed));
+        acknowledged.add(new Acknowledged(brokerId, partition, offset, value, confirmed, atArrival));
         acked.computeIfAbsent(partition, unseen -> new TreeMap<>()).put(offset, value);
     }
 

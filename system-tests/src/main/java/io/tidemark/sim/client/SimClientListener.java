@@ -12,6 +12,7 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Isolation;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnProtocol;
@@ -21,6 +22,7 @@ import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
 import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ControllerCall;
@@ -37,8 +39,11 @@ import io.tidemark.sim.quota.SimQuotas;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -86,17 +91,30 @@ final class SimClientListener {
         Produce.Transaction transaction = call.transactionalId().isEmpty()
                 ? null
                 : new Produce.Transaction(call.transactionalId(), TxnProtocol.V2);
+        Map<TopicPartition, PartitionState> atArrival = parts.size() > 1 ? statesOf(parts) : Map.of();
         connection.produce(
                 new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction),
                 (results, throttleMs) -> {
-                    observe(call, results);
+                    observe(call, results, atArrival);
                     answer.accept(results.stream()
                             .map(result -> toWire(result, throttleMs))
                             .toList());
                 });
     }
 
-    private void observe(Wire.ProduceCall call, List<Produce.Result> results) {
+    private Map<TopicPartition, PartitionState> statesOf(List<Produce.Part> parts) {
+        Map<TopicPartition, PartitionState> states = new LinkedHashMap<>();
+        for (Produce.Part part : parts) {
+            Optional.ofNullable(host.process())
+                    .flatMap(process -> process.replication().replicas().find(part.partition()))
+                    .flatMap(Partition::state)
+                    .ifPresent(state -> states.put(part.partition(), state));
+        }
+        return states;
+    }
+
+    private void observe(
+            Wire.ProduceCall call, List<Produce.Result> results, Map<TopicPartition, PartitionState> atArrival) {
         if (call.acks() != Acks.ALL) {
             return;
         }
@@ -104,12 +122,12 @@ final class SimClientListener {
             if (result.error() == ErrorCode.NONE) {
                 call.parts().stream()
                         .filter(part -> part.partition().equals(result.partition()))
-                        .forEach(part -> observe(part, result.baseOffset()));
+                        .forEach(part -> observe(part, result.baseOffset(), atArrival.get(part.partition())));
             }
         }
     }
 
-    private void observe(Wire.ProducePart part, long baseOffset) {
+    private void observe(Wire.ProducePart part, long baseOffset, @Nullable PartitionState atArrival) {
         long offset = baseOffset;
         for (RecordBatch batch : RecordBatches.of(part.batches().duplicate())) {
             for (LogRecord record : batch.records()) {
@@ -118,7 +136,8 @@ final class SimClientListener {
                         host.id(),
                         part.partition(),
                         offset,
-                        StandardCharsets.UTF_8.decode(value.duplicate()).toString());
+                        StandardCharsets.UTF_8.decode(value.duplicate()).toString(),
+                        atArrival);
                 offset++;
             }
         }

@@ -73,9 +73,10 @@ public final class TierWorkload {
     }
 
     /** The checks no longer observe the replicas of a deleted topic. */
-    private void acknowledging(int brokerId, TopicPartition partition, long offset, String value) {
+    private void acknowledging(
+            int brokerId, TopicPartition partition, long offset, String value, @Nullable PartitionState atArrival) {
         if (!excuses(Excuse.DELETED_TIER, cluster.checks().recorded(partition) == null)) {
-            cluster.acknowledging(brokerId, partition, offset, value);
+            cluster.acknowledging(brokerId, partition, offset, value, atArrival);
         }
     }
 

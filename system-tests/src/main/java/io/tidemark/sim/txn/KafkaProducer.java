@@ -161,7 +161,8 @@ final class KafkaProducer implements TxnProducer {
                                     host.id(),
                                     result.partition(),
                                     result.baseOffset() + i,
-                                    writes.get(i).value());
+                                    writes.get(i).value(),
+                                    null);
                 }
                 reply.accept(Result.of(result.baseOffset()));
             });

@@ -96,6 +96,25 @@ final class AckedByEnoughTest {
         accepts(async);
     }
 
+    // I13: the response has waited for another partition
+    // Fails if: AckedByEnough counts no state since the request's arrival, or an earlier one too
+    @Test
+    void shouldCountTheStatesSinceTheArrivalOfARequestForSeveralPartitions() {
+        PartitionState grown = CheckRig.state(1, 0, 2, 1, 2);
+        PartitionState shrunk = CheckRig.state(1, 0, 3, 1);
+        rig.check(async);
+        List.of(smaller, grown, shrunk).forEach(rig::record);
+        rig.replica(1).shows(shrunk, Role.LEADER, 1);
+        rig.check(async);
+
+        rig.acknowledge(new Acknowledged(1, CheckRig.PARTITION, 0, "m0", shrunk, grown));
+        rig.acknowledge(new Acknowledged(1, CheckRig.PARTITION, 0, "m0", shrunk, smaller));
+        accepts(async);
+
+        rig.acknowledge(new Acknowledged(1, CheckRig.PARTITION, 0, "m0", shrunk, shrunk));
+        refuses(async, "which too few members hold");
+    }
+
     // I12: sync mode
     // Fails if: AckedByEnough.holds looks at the log's end in sync mode
     @Test

@@ -106,8 +106,12 @@ final class CheckRig {
     }
 
     void acknowledge(int brokerId, long offset, String value, @Nullable PartitionState confirmed) {
-        answers.add(new Acknowledged(brokerId, PARTITION, offset, value, confirmed));
-        acked.computeIfAbsent(PARTITION, unseen -> new TreeMap<>()).put(offset, value);
+        acknowledge(new Acknowledged(brokerId, PARTITION, offset, value, confirmed, null));
+    }
+
+    void acknowledge(Acknowledged answer) {
+        answers.add(answer);
+        acked.computeIfAbsent(PARTITION, unseen -> new TreeMap<>()).put(answer.offset(), answer.value());
     }
 
     ReplicaMirror mirror(int id) {
