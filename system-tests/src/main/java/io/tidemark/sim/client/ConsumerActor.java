@@ -42,6 +42,9 @@ final class ConsumerActor {
     /** Where it goes on, as an application would keep it. */
     private final SortedMap<TopicPartition, Long> positions = new TreeMap<>();
 
+    /** The same, but before any offsets without a record. */
+    private final SortedMap<TopicPartition, Long> afterLastRecords = new TreeMap<>();
+
     private int lives;
     private boolean stopping;
     private @Nullable Running running;
@@ -114,6 +117,7 @@ final class ConsumerActor {
             positions.clear();
             positions.putAll(Reading.beginnings(settings));
         }
+        afterLastRecords.putAll(positions);
         Assignment assignment = new Assignment(Via.ASSIGN, settings.partitionNumbers(), from);
         recorded.invoke(assignment);
         consumer.assign(new TreeMap<>(positions));
@@ -155,12 +159,20 @@ final class ConsumerActor {
         try {
             List<ConsumerRecord> records = consumer.poll(Duration.ZERO);
             Reading.record(recorded, records);
-            records.forEach(
-                    record -> tally.read(record.partition().partition(), record.offset(), Reading.valueOf(record)));
+            for (ConsumerRecord record : records) {
+                tally.read(record.partition().partition(), record.offset(), Reading.valueOf(record));
+                afterLastRecords.put(record.partition(), record.offset() + 1);
+            }
             positions.replaceAll((partition, before) -> consumer.position(partition));
         } catch (LogTruncatedException cut) {
             SortedMap<Integer, Long> cuts = new TreeMap<>();
             cuts.put(cut.partition().partition(), cut.firstDivergingOffset());
+            tally.truncated(new EmptyTail(
+                    recorded.process(),
+                    cut.partition().partition(),
+                    cut.firstDivergingOffset(),
+                    afterLastRecords.getOrDefault(cut.partition(), 0L),
+                    consumer.position(cut.partition())));
             failed(Reading.ASKED.toldOf(cuts), cut);
             rewind(consumer);
         } catch (TidemarkException refused) {

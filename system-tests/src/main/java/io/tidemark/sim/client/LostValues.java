@@ -21,8 +21,11 @@ public final class LostValues {
     /** No value is sent twice, not even to two partitions. */
     private final SortedSet<Long> values = new TreeSet<>();
 
-    public void add(long value) {
+    private final SortedMap<Integer, SortedSet<Long>> offsetsByPartition = new TreeMap<>();
+
+    public void add(int partition, long offset, long value) {
         values.add(value);
+        offsetsByPartition.computeIfAbsent(partition, unseen -> new TreeSet<>()).add(offset);
     }
 
     boolean contains(long value) {
@@ -32,8 +35,10 @@ public final class LostValues {
     /**
      * The history without these records. A consumer that was given one has a position that may be gone too. So it may be told of a
      * truncation of that partition, and may miss records there if it resumes by the offset alone, until it reads from the beginning.
+     * One that has only passed the offset of such a record may be told of a truncation that removes this offset.
      */
-    public History removeFrom(History history) {
+    public History removeFrom(History history, List<EmptyTail> emptyTails) {
+        List<EmptyTail> lostTails = emptyTails.stream().filter(this::isLost).toList();
         SortedMap<Integer, SortedSet<Integer>> doubtfulByProcess = new TreeMap<>();
         List<Operation> left = new ArrayList<>();
         for (Operation operation : history.operations()) {
@@ -41,7 +46,10 @@ public final class LostValues {
                     doubtfulByProcess.computeIfAbsent(operation.process(), unseen -> new TreeSet<>());
             Action action = operation.action();
             if (action instanceof Transfer transfer) {
-                action = without(transfer, doubtful);
+                List<EmptyTail> own = lostTails.stream()
+                        .filter(tail -> tail.process() == operation.process())
+                        .toList();
+                action = without(transfer, doubtful, own);
             } else if (action instanceof Assignment assignment) {
                 if (assignment.start() != Start.KEPT) {
                     doubtful.clear();
@@ -57,7 +65,13 @@ public final class LostValues {
         return new History(left, history.notes(), history.eventCount());
     }
 
-    private Transfer without(Transfer transfer, SortedSet<Integer> doubtful) {
+    private boolean isLost(EmptyTail tail) {
+        long firstRemoved = Math.max(tail.firstOffset(), tail.truncatedAt());
+        return offsetsByPartition.getOrDefault(tail.partition(), new TreeSet<>()).stream()
+                .anyMatch(offset -> offset >= firstRemoved && offset < tail.endOffset());
+    }
+
+    private Transfer without(Transfer transfer, SortedSet<Integer> doubtful, List<EmptyTail> lostTails) {
         List<Step> steps = new ArrayList<>();
         for (Step step : transfer.steps()) {
             if (step instanceof Step.Poll poll) {
@@ -71,6 +85,7 @@ public final class LostValues {
         }
         SortedMap<Integer, Long> truncated = new TreeMap<>(transfer.truncated());
         truncated.keySet().removeAll(doubtful);
+        lostTails.forEach(tail -> truncated.remove(tail.partition(), tail.truncatedAt()));
         return new Transfer(transfer.function(), steps, transfer.mode(), transfer.rebalanced(), truncated);
     }
 

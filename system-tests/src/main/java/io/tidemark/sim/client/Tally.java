@@ -3,6 +3,8 @@ package io.tidemark.sim.client;
 import io.tidemark.model.Acks;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.plan.ClientPlan;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,6 +14,8 @@ final class Tally {
     private final ClientObserver observer;
     /** By partition and offset, the last value that was known to be committed there. */
     private final SortedMap<Integer, SortedMap<Long, Long>> committed = new TreeMap<>();
+
+    private final List<EmptyTail> emptyTails = new ArrayList<>();
 
     private long sent;
     private long acknowledged;
@@ -57,6 +61,15 @@ final class Tally {
         world.mark(offset);
         world.mark(value);
         committed(partition, offset, value);
+    }
+
+    void truncated(EmptyTail tail) {
+        world.note(tail::toString);
+        emptyTails.add(tail);
+    }
+
+    List<EmptyTail> emptyTails() {
+        return List.copyOf(emptyTails);
     }
 
     void died() {

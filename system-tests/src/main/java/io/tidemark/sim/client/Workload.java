@@ -148,6 +148,11 @@ public final class Workload {
         return history.build();
     }
 
+    /** One for each truncation that a consumer was told of. */
+    public List<EmptyTail> emptyTails() {
+        return tally.emptyTails();
+    }
+
     /** How much happened so far. */
     public WorkloadCounts counts() {
         return tally.counts();

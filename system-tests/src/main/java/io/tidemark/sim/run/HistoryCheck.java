@@ -18,8 +18,11 @@ final class HistoryCheck {
         LostValues lost = new LostValues();
         checks.partitions().stream()
                 .filter(partition -> partition.topic().equals(SimCluster.PARTITION.topic()))
-                .flatMap(partition -> checks.notInHistory(partition).stream())
-                .forEach(record -> lost.add(Long.parseLong(Objects.requireNonNull(record.value()))));
+                .forEach(partition -> checks.notInHistory(partition)
+                        .forEach(record -> lost.add(
+                                partition.partition(),
+                                record.offset(),
+                                Long.parseLong(Objects.requireNonNull(record.value())))));
         workload.writeOff(lost);
         FinalDrain.Drained drained = workload.finish(limit);
         if (!drained.isWhole()) {
@@ -27,6 +30,6 @@ final class HistoryCheck {
                     ViolationName.WAITED + " for the last reader, stuck at " + drained.behind());
         }
 
-        HistoryVerdict.requireValid(lost.removeFrom(workload.history()));
+        HistoryVerdict.requireValid(lost.removeFrom(workload.history(), workload.emptyTails()));
     }
 }

@@ -24,6 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A log has the values 10 and 11, loses 11, and goes on with 12 and 13. */
 final class LostValuesTest {
@@ -34,6 +36,7 @@ final class LostValuesTest {
 
     private final List<Operation> operations = new ArrayList<>();
     private final LostValues lost = new LostValues();
+    private final List<EmptyTail> emptyTails = new ArrayList<>();
 
     @BeforeEach
     void loseOne() {
@@ -41,7 +44,7 @@ final class LostValuesTest {
         send(1, 11);
         read(READ_THE_LOST, Start.BEGINNING, 0, 10, 11);
         read(READ_THE_KEPT, Start.BEGINNING, 0, 10);
-        lost.add(11);
+        lost.add(0, 1, 11);
         send(1, 12);
         send(2, 13);
     }
@@ -54,6 +57,17 @@ final class LostValuesTest {
 
         assertThat(anomalies(lost)).isEmpty();
         assertThat(anomalies(new LostValues())).contains(AnomalyKind.ACKED_RECORD_LOST);
+    }
+
+    // Fails if: LostValues excuses a truncation behind any offsets without records, or behind none
+    @ParameterizedTest
+    @CsvSource({"1, 2, true", "1, 1, false", "2, 3, false"})
+    void shouldAcceptATruncationOnlyIfTheConsumerHadPassedALostOffset(long first, long end, boolean isAccepted) {
+        toldOfTruncation(READ_THE_KEPT);
+        emptyTails.add(new EmptyTail(READ_THE_KEPT, 0, 1, first, end));
+        read(LAST_READER, Start.FINAL_READ, 0, 10, 12, 13);
+
+        assertThat(anomalies(lost)).isEqualTo(isAccepted ? List.of() : List.of(AnomalyKind.TRUNCATION_SEEN));
     }
 
     @Test
@@ -88,7 +102,7 @@ final class LostValuesTest {
 
     private List<AnomalyKind> anomalies(LostValues excused) {
         History history = new History(operations, List.of(), 2L * operations.size());
-        return Checker.check(excused.removeFrom(history), CheckOptions.STRICT).found().stream()
+        return Checker.check(excused.removeFrom(history, emptyTails), CheckOptions.STRICT).found().stream()
                 .filter(KindFindings::isBad)
                 .map(KindFindings::kind)
                 .toList();
