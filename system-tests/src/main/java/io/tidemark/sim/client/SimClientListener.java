@@ -39,6 +39,7 @@ import io.tidemark.sim.quota.SimQuotas;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ final class SimClientListener {
         Produce.Transaction transaction = call.transactionalId().isEmpty()
                 ? null
                 : new Produce.Transaction(call.transactionalId(), TxnProtocol.V2);
-        Map<TopicPartition, PartitionState> atArrival = parts.size() > 1 ? statesOf(parts) : Map.of();
+        Map<TopicPartition, PartitionState> atArrival = parts.size() > 1 ? statesOf(parts) : Collections.emptyMap();
         connection.produce(
                 new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction),
                 (results, throttleMs) -> {
