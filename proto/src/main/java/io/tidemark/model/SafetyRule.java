@@ -504,6 +504,9 @@ public enum SafetyRule {
     /** Repeated commits without membership move a group that is idle at the source. Without it they are refused forever. */
     COMMITS_MOVE_GROUP("M5", "only a join moves a group"),
 
+    /** A group moves once the mirror has reached its offset. Without it the group resumes earlier, and repeats records. */
+    MOVE_AWAITS_MIRROR("M5", "group moves ahead of its mirror"),
+
     /** A position that a reset has removed is out of range. Without it its consumer waits, and skips what is copied in front of it. */
     REMOVED_POSITION_FAILS("M7", "position that a reset removed waits"),
 

@@ -149,7 +149,7 @@ final class CopyPlan {
             addUnknownStart(state, end);
         } else if (committed.offset() > end && facts.rules().keeps(SafetyRule.OFFSET_WITHIN_MIRROR)) {
             offsets.put(partition, new Position(state.topicId(), end, -1, committed.metadata()));
-            if (mirror.isMirror()) {
+            if (mirror.isMirror() && facts.rules().keeps(SafetyRule.MOVE_AWAITS_MIRROR)) {
                 waitFor(
                         "the mirror " + partition + " has not reached the offset " + committed.offset()
                                 + "; if its lag is 0, the source has not either, and only mirror move-group --force moves the group, to the end");

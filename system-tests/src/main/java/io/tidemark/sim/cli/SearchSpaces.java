@@ -255,6 +255,7 @@ final class SearchSpaces {
             case SWITCH_ABORTS_COPIED, FAILOVER_KEEPS_PRODUCERS ->
                 kafka.steps(3).only(OPERATOR).having("link failover");
             case OFFSET_WITHIN_MIRROR, COMMITS_MOVE_GROUP -> kafka.having("link move-group");
+            case MOVE_AWAITS_MIRROR -> kafka.having("link move-group", "source (quota|lag)");
             case SOURCE_EPOCH_IS_PASSED -> kafka.lacking("first-epoch 0");
             case UNCOPIED_SETTING_BLOCKS, UNCOPIED_SETTING_KEEPS_ALL ->
                 kafka.only(OPERATOR).having("link promote-unprotected");

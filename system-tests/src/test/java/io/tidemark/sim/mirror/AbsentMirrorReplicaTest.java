@@ -3,14 +3,19 @@ package io.tidemark.sim.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.mirror.MirrorChange;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.plan.MirrorPlan.Origin;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,7 +55,7 @@ final class AbsentMirrorReplicaTest {
         assertThat(rig.readAll()).isEqualTo(MirrorRig.values(1, 78));
     }
 
-    // I27. Fails if: RevivedKeys looks only at the leader
+    // I27. Fails if: RevivedKeys looks only at the leader; Link does not call it
     @Test
     void shouldFindAKeyThatAFollowerRevives() {
         MirrorRig rig = new MirrorRig(
@@ -69,10 +74,44 @@ final class AbsentMirrorReplicaTest {
         rig.settle();
         // It excuses the value, since its tombstone has expired.
         rig.cluster.checks().compareReplicas();
-        RevivedKeys keys = new RevivedKeys(
-                rig.log(), new MissingRecords(rig.log(), rig.history().endOffset(), false));
 
-        assertThatThrownBy(keys::check).hasMessageContainingAll("broker " + away, "the tombstone at 3 deleted");
+        assertThatThrownBy(() -> rig.link.compare(false))
+                .hasMessageContainingAll("broker " + away, "the tombstone at 3 deleted");
+    }
+
+    // I2. Fails if: RunChecks does not compare the replicas of a compacted partition that was reset
+    @Test
+    void shouldCompareTheKeysAfterAReset() {
+        compareAfterReset(SafetyRules.ALL);
+
+        assertThatThrownBy(() -> compareAfterReset(SafetyRules.without(SafetyRule.CLEANER_KEEPS_QUIET_KEYS)))
+                .hasMessageContainingAll("I2", "latest of key");
+    }
+
+    private static void compareAfterReset(SafetyRules rules) {
+        MirrorRig rig =
+                new MirrorRig(rules, Origin.KAFKA_4, 0, "cleanup.policy=compact", "min.cleanable.dirty.ratio=0");
+        rig.createLink();
+        rig.write(5);
+        rig.settle();
+        rig.operator.ask(new MirrorChange.Truncate(
+                LinkOperator.LINK,
+                Source.TOPIC,
+                new TreeMap<>(Collections.singletonMap(0, 4L)),
+                Optional.empty(),
+                new TreeMap<>(Collections.singletonMap(0, 5L))));
+        rig.await("it is reset", () -> rig.log().state().mode() == MirrorState.Mode.RESETTING);
+        rig.write(15);
+        rig.settle();
+        // The others make a second pass, which this one misses.
+        int away = 1 + rig.cluster.leader().orElseThrow() % 3;
+        rig.cluster.stopCleanly(away);
+        rig.await("it has stopped", () -> !rig.cluster.isRunning(away));
+        rig.write(15);
+        rig.cluster.run(Duration.ofSeconds(1));
+        rig.cluster.start(away);
+        rig.await("it has caught up", rig.cluster.checks()::isAtRest);
+        rig.cluster.checks().compareReplicas();
     }
 
     private static void deleteWhileAway(MirrorRig rig, int away) {

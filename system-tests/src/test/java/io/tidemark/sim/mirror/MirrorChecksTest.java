@@ -248,6 +248,39 @@ final class MirrorChecksTest {
                 .hasMessageContainingAll("M7", "at offset 7", "ends at 5");
     }
 
+    // Fails if: MovingGroup accepts any resumption once the source has lost a record
+    @Test
+    void shouldJudgeAResumptionInFrontOfTheSourcesLoss() {
+        moveGroupAheadOfTheCopy(SafetyRules.ALL);
+
+        assertThatThrownBy(() -> moveGroupAheadOfTheCopy(SafetyRules.without(SafetyRule.MOVE_AWAITS_MIRROR)))
+                .hasMessageContainingAll("M5", "resumes here at 5, and the group is at 7");
+    }
+
+    /** The mirror has five records, the group has read seven, and the source loses its eighth. */
+    private static void moveGroupAheadOfTheCopy(SafetyRules rules) {
+        MirrorRig rig = new MirrorRig(rules, Origin.KAFKA_4, 0);
+        SourceGroup atSource = rig.source.group();
+        MovingGroup group = new MovingGroup(rig.link, rig.clients, atSource, rig.operator, rig.counts);
+        group.start();
+        rig.createLink(SourceGroup.NAME);
+        rig.write(5);
+        rig.await("it has copied", () -> rig.cluster.checks().committedEnd(MirrorRig.PARTITION) == 5);
+        Runnable liftQuota = rig.source.strike(Trouble.QUOTA);
+        rig.cluster.run(MirrorWorkload.QUIET);
+        rig.write(2);
+        rig.await("the group commits", () -> atSource.committed().orElseThrow().offset() == 7);
+        atSource.setMember(false);
+        rig.write(1);
+        rig.source.reelect(7);
+
+        var unused = group.move();
+        rig.cluster.run(Duration.ofSeconds(3));
+        liftQuota.run();
+        group.finish();
+        assertThat(rig.counts.all()).containsEntry(MirrorCoverage.MOVED_GROUPS, 1L);
+    }
+
     /** The mirror has five records, and the source loses its eighth. */
     private static void readAheadOfTheCopy(SafetyRules rules) {
         MirrorRig rig = caughtUp(rules);

@@ -102,8 +102,9 @@ final class MirrorRig {
         return IntStream.range(from, to).mapToObj(number -> "r" + number).toList();
     }
 
-    void createLink() {
-        operator.start(configs, List.of());
+    /** @param groups those whose offsets it copies */
+    void createLink(String... groups) {
+        operator.start(configs, List.of(groups));
         await(
                 "the mirror has a leader",
                 () -> !link.logs().isEmpty() && cluster.leader().isPresent());
@@ -112,14 +113,19 @@ final class MirrorRig {
     /** Writes batches of one record with a key of its own to the source, and lets it commit them. */
     void write(int count) {
         for (String value : values(written, written + count)) {
-            write(batch(ProducedBatch.Kind.PLAIN, ProducerStamp.NONE, value, value));
+            ProducedBatch batch = batch(ProducedBatch.Kind.PLAIN, ProducerStamp.NONE, value, value);
+            awaitCommit(() -> link.clientHistory().newWriter(0, Acks.LEADER).produce(source, batch, outcome -> {}));
         }
         written += count;
     }
 
     void write(ProducedBatch batch) {
+        awaitCommit(() -> source.produce(0, batch, Acks.LEADER, reply -> {}));
+    }
+
+    private void awaitCommit(Runnable write) {
         long end = history().endOffset();
-        source.produce(0, batch, Acks.LEADER, reply -> {});
+        write.run();
         await("the source commits", () -> history().endOffset() > end);
     }
 

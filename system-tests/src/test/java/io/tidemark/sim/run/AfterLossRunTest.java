@@ -143,6 +143,17 @@ final class AfterLossRunTest {
         assertFoundAfter(Excuse.LOST_GROUP_RECORDS, SafetyRule.ASSIGNED_WHEN_RELEASED, "OneOwner", ALL_WIPED + plan);
     }
 
+    @Test
+    void shouldFindALostCommitAfterAGroupsRecordsWereLost() {
+        String plan = """
+                client 100 acks all idempotence on partition 5 rate 3
+                member 200 group a consumer instance 0 start 0ms
+                """ + each(1, 3, "at 1500ms hold fetch %d -> coordinator for 1400ms");
+
+        assertFoundAfter(
+                Excuse.LOST_GROUP_RECORDS, SafetyRule.FAILED_WRITE_DROPS_SHARD, "CommitsKept", ALL_WIPED + plan);
+    }
+
     private static String producers(int count, String protocol) {
         return each(300, 299 + count, "txn-producer %d " + protocol + " timeout 300ms");
     }
