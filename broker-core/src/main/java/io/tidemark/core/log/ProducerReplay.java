@@ -8,9 +8,10 @@ import io.tidemark.model.TxnMarker;
 import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +27,8 @@ final class ProducerReplay {
     private final LogView view;
     private final ProducerStates producers;
     private final long firstTrustedOffset;
-    private final List<Segment> suspects = new ArrayList<>();
+    private final Set<Segment> suspects = new LinkedHashSet<>();
     private long nextOffset;
-    private boolean isSuspect;
 
     /**
      * Sets the states to the snapshot; without one, the replay begins with the first segment.
@@ -61,9 +61,8 @@ final class ProducerReplay {
         Segment segment = nextOffset < endOffset ? view.segments().startFor(nextOffset) : null;
         while (segment != null && segment.base() < endOffset) {
             Segment current = segment;
-            isSuspect = false;
             segment.scanSound(segment.scanStart(nextOffset), scan -> replay(current, scan, endOffset, aborted));
-            if (isSuspect || nextOffset != Math.min(endOffset, view.upperOffset(segment))) {
+            if (nextOffset != Math.min(endOffset, view.upperOffset(segment))) {
                 suspects.add(segment);
             }
             segment = view.segments().after(segment.base());
@@ -79,7 +78,9 @@ final class ProducerReplay {
             if (batch.lastOffset() >= endOffset) {
                 continue;
             }
-            isSuspect |= batch.baseOffset() > nextOffset;
+            if (batch.baseOffset() > nextOffset) {
+                suspects.add(segment);
+            }
             skipTo(batch.baseOffset());
             nextOffset = Math.max(nextOffset, batch.nextOffset());
             AbortIndex.Entry entry = batch.baseOffset() >= fromOffset ? apply(segment, scan) : null;
@@ -108,7 +109,9 @@ final class ProducerReplay {
         boolean isOpen = batch.isTransactional() && producers.hasOpenTransaction(batch.producerId());
         boolean opensOrEnds = batch.isControl() || (batch.isTransactional() && !isOpen);
         boolean isCorrupt = (opensOrEnds || batch.baseOffset() < firstTrustedOffset) && !scan.isCrcValid();
-        isSuspect |= isCorrupt;
+        if (isCorrupt) {
+            suspects.add(segment);
+        }
         if (!batch.isControl()) {
             return opensOrEnds && isCorrupt ? null : producers.onAppended(batch, position);
         }
