@@ -2,6 +2,7 @@ package io.tidemark.core.log;
 
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.Segment;
+import io.tidemark.core.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class DelayedDeletion {
             long sizeBytes = segment.sizeBytes();
             List<Path> renamed = segment.remove();
             if (!renamed.isEmpty()) {
-                doomed.add(new DoomedSegment(state, renamed, sizeBytes, segment.ranges()));
+                doomed.add(new DoomedSegment(state, segment.base(), renamed, sizeBytes, segment.ranges()::harmlessSize));
             }
         }
         return doomed;
@@ -52,10 +53,23 @@ final class DelayedDeletion {
 
     /** The second half: the delay begins, and the list is the task's. Under the log's lock too. */
     void unlinkLater(List<DoomedSegment> doomed) {
-        if (doomed.isEmpty()) {
-            return;
+        if (!doomed.isEmpty()) {
+            unlinkAfter(state.config().retention().deleteDelay(), doomed);
         }
-        Duration delay = state.config().retention().deleteDelay();
+    }
+
+    /**
+     * Takes over the batches of a cleaned copy that no reader has seen, if they are large, and frees them without a delay. Under the
+     * log's lock. The caller unlinks the files that are left under the copy's names.
+     */
+    void discardIfLarge(SegmentFiles copy, long sizeBytes) throws IOException {
+        if (PacedDeleter.isLarge(sizeBytes)) {
+            List<Path> renamed = List.of(copy.markLogDeleted(state.space.io()));
+            unlinkAfter(Duration.ZERO, List.of(new DoomedSegment(state, copy.base(), renamed, sizeBytes, size -> size)));
+        }
+    }
+
+    private void unlinkAfter(Duration delay, List<DoomedSegment> doomed) {
         state.afterUnlock(() -> state.scheduler.schedule(delay, () -> unlinking.take(doomed, state.scheduler)));
     }
 

@@ -3,54 +3,62 @@ package io.tidemark.core.log;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.SegmentFiles;
-import io.tidemark.core.log.segment.SegmentRanges;
 import io.tidemark.core.runtime.KafkaStorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The renamed files of a segment. Its batches are cut off piece by piece before the unlink, unless somebody would miss them: a reader
- * inside the file, or another name of it. For one thread at a time, without the log's lock.
+ * The renamed files of a segment. Its batches are cut off piece by piece before the unlink, unless the file has another
+ * name. For one thread at a time, without the log's lock.
  */
-final class DoomedSegment {
+final class DoomedSegment implements Doomed {
     private static final Logger LOG = LoggerFactory.getLogger(DoomedSegment.class);
 
     private final LogState state;
+    private final long base;
     private final List<Path> files;
-    private final SegmentRanges ranges;
+    private final LongUnaryOperator harmlessSize;
     private long leftBytes;
     private boolean gone;
 
     /** Kept open, for the name may pass to a file of a later log in the same directory. */
     private @Nullable FileHandle batches;
 
-    /** @param files at least one; that of the batches first, if there is one */
-    DoomedSegment(LogState state, List<Path> files, long sizeBytes, SegmentRanges ranges) {
-        this.ranges = ranges;
+    /**
+     * @param files at least one; that of the batches first, if there is one
+     * @param harmlessSize the largest size up to the given one that leaves what sockets hold unchanged
+     */
+    DoomedSegment(LogState state, long base, List<Path> files, long sizeBytes, LongUnaryOperator harmlessSize) {
+        this.harmlessSize = harmlessSize;
         this.state = state;
+        this.base = base;
         this.files = List.copyOf(files);
         this.leftBytes = sizeBytes;
     }
 
-    long leftBytes() {
+    @Override
+    public long leftBytes() {
         return leftBytes;
     }
 
-    boolean isGone() {
+    @Override
+    public boolean isGone() {
         return gone;
     }
 
-    /**
-     * Cuts {@code stepBytes} off, or more where sockets may hold the file's pages; unlinks the files instead if no more is left, or if they cannot be cut.
-     *
-     * @return bytes by which {@link #leftBytes()} fell
-     * @throws KafkaStorageException if the directory could not be forced; the log is fenced
-     */
-    long free(long stepBytes) {
+    @Override
+    public boolean isBeingRead() {
+        return state.space.descriptors().hasLingeringUsers(state.space.directory(), base);
+    }
+
+    /** @throws KafkaStorageException if the directory could not be forced; the log is fenced */
+    @Override
+    public long free(long stepBytes) {
         long before = leftBytes;
         if (leftBytes <= stepBytes || !cutTo(leftBytes - stepBytes)) {
             close();
@@ -70,7 +78,7 @@ final class DoomedSegment {
                 return false;
             }
             // Asked only now that no reader is inside, who could still add a range.
-            long keptBytes = ranges.harmlessSize(sizeBytes);
+            long keptBytes = harmlessSize.applyAsLong(sizeBytes);
             batches.truncate(keptBytes);
             leftBytes = keptBytes;
             return true;
@@ -88,7 +96,7 @@ final class DoomedSegment {
         }
         batches = io.openForAppend(file);
         // Asked with the file open, so that the answers hold for it even if its name has just passed to a later one.
-        if (io.hasOtherName(file) || state.space.descriptors().hasLingeringUsers()) {
+        if (io.hasOtherName(file) || !state.isUsable()) {
             close();
         } else {
             forceRename();

@@ -4,6 +4,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.cleaner.CleanableLog;
 import io.tidemark.core.log.cleaner.internal.CleanerDeletions;
 import io.tidemark.core.log.segment.Segment;
+import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.core.log.segment.Segments;
 import io.tidemark.model.SafetyRule;
@@ -18,12 +19,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cleaner's view of a log. A swap of segments is checked and published under the log's lock, and flushed outside
  * it.
  */
 final class LogCleaning implements CleanableLog {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCleaning.class);
+
     private final LogContext context;
     private final LogState state;
     private final Parts parts;
@@ -31,6 +36,7 @@ final class LogCleaning implements CleanableLog {
     /** What a pass and a swap need of the log. */
     record Parts(
             OpenSwap swap,
+            DelayedDeletion deletion,
             ProducerSnapshots snapshots,
             LogForcer forcer,
             LogHead head,
@@ -218,6 +224,21 @@ final class LogCleaning implements CleanableLog {
                 return Replaced.ABORTED;
             }
             throw state.fenceUnlocked("swap a cleaned segment into", e);
+        }
+    }
+
+    @Override
+    public void discardIfLarge(SegmentFiles copy, long sizeBytes) {
+        state.lock();
+        try {
+            if (state.isUsable()) {
+                parts.deletion.discardIfLarge(copy, sizeBytes);
+            }
+        } catch (IOException e) {
+            // A swap that was taken back has left no file of that name.
+            LOG.debug("cannot rename {} for its deletion", copy.log(), e);
+        } finally {
+            state.unlock();
         }
     }
 

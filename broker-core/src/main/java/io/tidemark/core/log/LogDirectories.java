@@ -239,10 +239,10 @@ public final class LogDirectories implements LogRegistry {
         this.flushers = world.flushers();
         this.creating = world.creating();
         this.settings = settings;
-        this.setAside =
-                new SetAsideLogs(io, scheduler, settings.defaults().retention().deleteDelay());
         this.directories = takeAll(io, settings.paths());
         this.descriptors = new ResourceCache(settings.maxIdleFiles(), settings.maxActiveFiles());
+        this.setAside = new SetAsideLogs(
+                io, descriptors, scheduler, settings.defaults().retention().deleteDelay());
         this.mappings = new ResourceCache(settings.maxMappings());
         this.limits = LogLimits.forHeap(settings.heapBytes());
         this.internalLimits = new LogLimits(limits.producers(), limits.segments(), limits.indexEntries());
@@ -266,7 +266,7 @@ public final class LogDirectories implements LogRegistry {
 
     /**
      * From now on a new log goes to a directory of the lowest rank, and among those to the one with the fewest logs.
-     * A directory whose rank is above 0 frees its deleted segments without pacing.
+     * A directory whose rank is above 0 frees its deleted files without pacing.
      *
      * @param rank of a directory, higher for one that is shorter of space; must not block
      */
@@ -383,10 +383,7 @@ public final class LogDirectories implements LogRegistry {
         log.forgetEnd();
         LogDirectory directory = directoryOf(log);
         Path renamed = directory.rename(partition.toString(), PartitionDirectoryName.deleted(partition, topicId));
-        scheduler.schedule(delay, () -> {
-            directory.deleteTree(renamed);
-            directory.deletingBytes().addAndGet(-sizeBytes);
-        });
+        directory.doomed(renamed, partition, descriptors).deleteAfter(delay, sizeBytes, scheduler);
         return true;
     }
 
@@ -509,7 +506,9 @@ public final class LogDirectories implements LogRegistry {
             PartitionDirectories inside = new PartitionDirectories(io, directory);
             found.addAll(inside.logs());
             inside.setAside().forEach(path -> setAside.add(directory, path));
-            inside.obsolete().forEach(path -> scheduler.schedule(Duration.ZERO, () -> directory.deleteTree(path)));
+            for (Path obsolete : inside.obsolete()) {
+                new DoomedDirectory(io, directory, obsolete, base -> false).deleteAfter(Duration.ZERO, 0, scheduler);
+            }
         }
         new ParallelLoad(loading, progress).run(found, this::load);
         directories.forEach(

@@ -6,11 +6,11 @@ import io.tidemark.core.checkpoint.OffsetCheckpointFile;
 import io.tidemark.core.checkpoint.StoredValue;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.cleaner.CleanerCheckpoint;
+import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -330,17 +330,9 @@ final class LogDirectory implements RecoveryPoints {
         }
     }
 
-    /** Deletes a directory in it and the files in that; what fails is left to the next start. */
-    void deleteTree(Path directory) {
-        try {
-            for (String name : io.list(directory)) {
-                io.delete(directory.resolve(name));
-            }
-            io.delete(directory);
-        } catch (NoSuchFileException e) {
-            LOG.debug("already gone: {}", directory);
-        } catch (IOException e) {
-            LOG.warn("cannot delete {}; it will be deleted at the next start", directory, e);
-        }
+    /** The renamed directory of that partition's log, which this process may have read. */
+    DoomedDirectory doomed(Path renamed, TopicPartition partition, ResourceCache descriptors) {
+        Path original = path.resolve(partition.toString());
+        return new DoomedDirectory(io, this, renamed, base -> descriptors.hasLingeringUsers(original, base));
     }
 }

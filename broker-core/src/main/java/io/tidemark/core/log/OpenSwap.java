@@ -90,6 +90,7 @@ final class OpenSwap {
         }
         Files io = state.space.io();
         if (interim == null) {
+            deletion.discardIfLarge(swap, io.size(swap.log()));
             SegmentSwap.revoke(io, state.space.directory(), swap);
             forget();
         } else {

@@ -92,7 +92,9 @@ final class SegmentedLog implements Log {
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
         this.deletions = new SegmentedDeletions(context, state, transactions, found);
         this.cleaning = new LogCleaning(
-                context, state, new LogCleaning.Parts(swap, snapshots, forcer, head, transactions, deletions, reader));
+                context,
+                state,
+                new LogCleaning.Parts(swap, deletion, snapshots, forcer, head, transactions, deletions, reader));
         this.truncator = new LogTruncator(
                 state,
                 new LogTruncator.Parts(

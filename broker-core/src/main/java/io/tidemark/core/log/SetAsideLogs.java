@@ -2,6 +2,7 @@ package io.tidemark.core.log;
 
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.internal.DeletedBound;
+import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.StrayReplica.Kind;
@@ -27,12 +28,14 @@ final class SetAsideLogs {
             Comparator.comparingInt(LogEnd::lastEpoch).thenComparingLong(LogEnd::offset));
 
     private final Files io;
+    private final ResourceCache descriptors;
     private final Scheduler scheduler;
     private final Duration deleteDelay;
     private final Map<Path, SetAsideLog> logs = new ConcurrentSkipListMap<>();
 
-    SetAsideLogs(Files io, Scheduler scheduler, Duration deleteDelay) {
+    SetAsideLogs(Files io, ResourceCache descriptors, Scheduler scheduler, Duration deleteDelay) {
         this.io = io;
+        this.descriptors = descriptors;
         this.scheduler = scheduler;
         this.deleteDelay = deleteDelay;
     }
@@ -111,7 +114,9 @@ final class SetAsideLogs {
             if (topicId.isPresent() && io.exists(log.path())) {
                 Path renamed =
                         rename(log, PartitionDirectoryName.deleted(log.name().partition(), topicId.get()));
-                scheduler.schedule(deleteDelay, () -> log.directory().deleteTree(renamed));
+                log.directory()
+                        .doomed(renamed, log.name().partition(), descriptors)
+                        .deleteAfter(deleteDelay, 0, scheduler);
             }
         }
     }

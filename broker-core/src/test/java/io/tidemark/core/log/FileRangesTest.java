@@ -423,6 +423,24 @@ final class FileRangesTest {
     }
 
     @Test
+    void shouldKeepWhatASocketHoldsWhileTheLogIsDeletedInSteps() throws IOException {
+        sealOneSegment();
+        long offset = (SEGMENT_BATCHES * BATCH_BYTES - PacedDeleter.stepBytes(0)) / BATCH_BYTES;
+        ByteBuffer expected = copy(offset, 10);
+        int sentBytes = send(range(offset, 10), 0);
+        lease.release();
+        Path renamed = root.resolve(PartitionDirectoryName.deleted(LogRig.PARTITION, LogRig.TOPIC_ID));
+
+        directories.delete(LogRig.PARTITION, LogRig.TOPIC_ID);
+        scheduler.advance(CONFIG.retention().deleteDelay());
+
+        assertThat(Files.size(renamed.resolve(file().getFileName()))).isLessThan(SEGMENT_BATCHES * BATCH_BYTES);
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(renamed).doesNotExist();
+        assertThat(receive(sentBytes)).isEqualTo(expected.slice(0, sentBytes));
+    }
+
+    @Test
     void shouldSendARangeWhoseSegmentIsDeletedAndThenCloseTheFile() throws IOException {
         sealOneSegment();
         ByteBuffer expected = copy(90, 10);
@@ -432,7 +450,7 @@ final class FileRangesTest {
         deleteFirstSegment();
 
         assertThat(file()).doesNotExist();
-        assertThat(deletedFile()).doesNotExist();
+        assertThat(deletedFile()).hasSize(SEGMENT_BATCHES * BATCH_BYTES);
         assertThat(deliver(range)).isEqualTo(expected);
         range.transfer(0, (file, position, count) -> {
             used.add(file);
@@ -440,6 +458,8 @@ final class FileRangesTest {
         });
         lease.release();
         assertThat(used.get(0).isOpen()).isFalse();
+        scheduler.advance(Duration.ofSeconds(2));
+        assertThat(deletedFile()).doesNotExist();
     }
 
     @Test

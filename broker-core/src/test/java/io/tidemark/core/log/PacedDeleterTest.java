@@ -136,9 +136,9 @@ final class PacedDeleterTest {
     }
 
     // S44
-    // Fails if: DoomedSegment does not ask for lingering users, or OnDemand.letGo does not count them
+    // Fails if: PacedDeleter.take does not wait for readers, or OnDemand.letGo does not count them
     @Test
-    void shouldNotCutASegmentThatAReaderIsInside() throws Exception {
+    void shouldFreeASegmentInStepsOnceItsReaderHasLeft() throws Exception {
         // given: the segment goes between the look-up and the bytes
         SegmentedLog log = filled(6);
         plan.add(FaultRule.failing(FileOperation.READ, "*0.log").times(1).slowing(REST));
@@ -153,7 +153,99 @@ final class PacedDeleterTest {
         // then
         assertThat(Batches.outline(data.batches())).containsExactly("5-5@0");
         assertThat(log.startOffset()).isEqualTo(6);
+        assertThat(deletedBytes()).isEqualTo(3 * MEBIBYTE);
+        rig.scheduler.advance(Duration.ofSeconds(1));
+        assertThat(deletedBytes()).isEqualTo(2 * MEBIBYTE);
+        rig.scheduler.advance(REST.multipliedBy(2));
         assertThat(rig.filesWith(".deleted")).isEmpty();
+    }
+
+    // Fails if: DoomedSegment asks for the readers of all segments
+    @Test
+    void shouldFreeASegmentInStepsWhileAnotherIsBeingRead() throws Exception {
+        // given
+        SegmentedLog log = filled(12);
+        plan.add(FaultRule.failing(FileOperation.READ, "*0.log").times(1).slowing(REST));
+        inSlowCall = () -> {
+            deleteSealed(log);
+            rig.scheduler.advance(DELAY);
+        };
+
+        // when
+        LogRig.read(log, 5);
+
+        // then
+        assertThat(deletedBytes()).isEqualTo(5 * MEBIBYTE);
+    }
+
+    // Fails if: SegmentRecopier.abandon unlinks a large copy whole
+    @Test
+    void shouldFreeTheCopyOfAnAbortedCleaningInSteps() throws Exception {
+        // given
+        CleanerRig cleaning = cleaningALargeSegment();
+        while (copiedBytes() < 2 * MEBIBYTE) {
+            assertThat(cleaning.step()).isTrue();
+        }
+        long copiedBytes = copiedBytes();
+
+        // when
+        cleaning.stop();
+        rig.scheduler.runDue();
+
+        // then
+        assertThat(rig.filesWith(".cleaned")).isEmpty();
+        assertThat(deletedBytes()).isEqualTo(copiedBytes - MEBIBYTE);
+        rig.scheduler.advance(Duration.ofSeconds(1));
+        assertThat(rig.filesWith(".deleted")).isEmpty();
+        cleaning.requireHealthy();
+    }
+
+    // Fails if: OpenSwap.settle unlinks a large copy whole
+    @Test
+    void shouldFreeTheCopyOfARevokedSwapInSteps() throws Exception {
+        // given: a truncation comes while the swap's new names are being fsynced
+        CleanerRig cleaning = cleaningALargeSegment();
+        plan.add(FaultRule.failing(FileOperation.FORCE_DIRECTORY, LogRig.PARTITION.toString())
+                .slowing(REST));
+        AtomicInteger truncations = new AtomicInteger();
+        Path swap = rig.partitionDirectory().resolve("00000000000000000000.log.00000000000000000006.swap");
+        inSlowCall = () -> {
+            if (disk.exists(swap) && truncations.getAndIncrement() == 0) {
+                rig.log().truncateTo(6);
+            }
+        };
+
+        // when
+        while (truncations.get() == 0) {
+            assertThat(cleaning.step()).isTrue();
+        }
+        rig.scheduler.runDue();
+
+        // then: the copy had five of the six batches
+        assertThat(rig.filesWith(".swap")).isEmpty();
+        assertThat(disk.size(Path.of(swap + ".deleted"))).isBetween((long) MEBIBYTE, 2L * MEBIBYTE);
+        rig.scheduler.advance(Duration.ofSeconds(1));
+        assertThat(rig.filesWith(".swap.deleted")).isEmpty();
+        assertThat(CleanerRig.batches(rig.log())).hasSize(6);
+        cleaning.requireHealthy();
+    }
+
+    /** A sealed segment of six batches, whose first is superseded. */
+    private CleanerRig cleaningALargeSegment() {
+        rig.config = CleanerRig.compacted(3 * MEBIBYTE);
+        Log log = rig.leader();
+        for (int i = 0; i <= 6; i++) {
+            CleanerRig.write(log, "k" + Math.max(1, i) + "=" + "v".repeat(BATCH_BYTES - 1_000));
+        }
+        return new CleanerRig(rig);
+    }
+
+    private long copiedBytes() throws Exception {
+        long bytes = 0;
+        for (String name : rig.filesWith(".cleaned")) {
+            bytes += name.contains(".log.") ? disk.size(rig.partitionDirectory().resolve(name)) : 0;
+        }
+        return bytes;
     }
 
     // Fails if: DoomedSegment does not ask whether the file has another name

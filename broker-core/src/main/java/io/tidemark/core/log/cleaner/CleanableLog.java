@@ -3,6 +3,7 @@ package io.tidemark.core.log.cleaner;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.cleaner.internal.CleanerDeletions;
 import io.tidemark.core.log.segment.Segment;
+import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.AbortedTxn;
@@ -60,6 +61,9 @@ public interface CleanableLog {
      *     of the segments went
      */
     Replaced replace(Replacement replacement);
+
+    /** Frees the batches of a copy that is given up in steps, if they are large. The caller unlinks what is left. Not part of the API. */
+    default void discardIfLarge(SegmentFiles copy, long sizeBytes) {}
 
     /** What it keeps for other replicas, and what it has forgotten. Not part of the API. */
     default CleanerDeletions deletions() {

@@ -93,6 +93,7 @@ final class SegmentRecopier {
         Segment written = destination;
         if (written != null) {
             written.release();
+            log.discardIfLarge(files, written.sizeBytes());
         }
         SegmentSwap.discard(log.space().io(), files);
     }

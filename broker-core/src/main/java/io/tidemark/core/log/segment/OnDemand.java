@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OnDemand<T extends AutoCloseable> {
     private final ResourceCache cache;
+    private final @Nullable SegmentFiles segment;
     private final Opener<T> opener;
     private volatile @Nullable Shared<T> current;
     private boolean pinned;
@@ -37,7 +38,13 @@ final class OnDemand<T extends AutoCloseable> {
     }
 
     OnDemand(ResourceCache cache, Opener<T> opener) {
+        this(cache, null, opener);
+    }
+
+    /** @param segment whose log file this is, so that its deletion can wait for the users */
+    OnDemand(ResourceCache cache, @Nullable SegmentFiles segment, Opener<T> opener) {
         this.cache = cache;
+        this.segment = segment;
         this.opener = opener;
     }
 
@@ -138,7 +145,7 @@ final class OnDemand<T extends AutoCloseable> {
         Shared<T> open = current;
         current = null;
         if (open != null) {
-            cache.closeWhenUnused(open);
+            cache.closeWhenUnused(open, segment);
         }
     }
 }

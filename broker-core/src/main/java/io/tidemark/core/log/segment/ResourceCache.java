@@ -1,10 +1,14 @@
 package io.tidemark.core.log.segment;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds how many resources of one kind are open at once, over all logs of a broker: hosts cap descriptors and mappings. Who was not used since the last look goes first. Thread-safe.
@@ -19,6 +23,7 @@ public final class ResourceCache {
     private final AtomicInteger pinned = new AtomicInteger();
     private final Set<OnDemand<?>> open = new LinkedHashSet<>();
     private final AtomicInteger lingering = new AtomicInteger();
+    private final Map<Shared<?>, SegmentFiles> lingeringSegments = new ConcurrentHashMap<>();
     private final AtomicInteger ranges = new AtomicInteger();
 
     /**
@@ -52,6 +57,12 @@ public final class ResourceCache {
         return lingering.get() > 0;
     }
 
+    /** As {@link #hasLingeringUsers()}, for the log files that have had that base offset in that partition's directory. */
+    public boolean hasLingeringUsers(Path directory, long base) {
+        return hasLingeringUsers()
+                && lingeringSegments.values().stream().anyMatch(files -> files.belongTo(directory, base));
+    }
+
     /** Whether another resource may be pinned. Threads that ask at the same time may pass the bound by one each. */
     boolean hasRoomToPin() {
         return pinned.get() < maxPinned;
@@ -70,10 +81,20 @@ public final class ResourceCache {
         pinned.addAndGet(change);
     }
 
-    /** Takes over a resource from its owner. */
-    void closeWhenUnused(Shared<?> resource) {
+    /**
+     * Takes over a resource from its owner.
+     *
+     * @param segment whose log file it is; null for an index
+     */
+    void closeWhenUnused(Shared<?> resource, @Nullable SegmentFiles segment) {
         lingering.incrementAndGet();
-        resource.disown(lingering::decrementAndGet);
+        if (segment != null) {
+            lingeringSegments.put(resource, segment);
+        }
+        resource.disown(() -> {
+            lingeringSegments.remove(resource);
+            lingering.decrementAndGet();
+        });
     }
 
     /** Counts a resource that was just opened, and closes others beyond the bound. The caller holds no lock. */

@@ -51,7 +51,7 @@ public final class Segment {
         this.indexes = new SegmentIndexes(space, files);
         this.aborts = new AbortIndex(space.io(), files);
         this.times = new SegmentTimes(this, space.io());
-        this.log = new OnDemand<>(space.descriptors(), () -> space.io().openForRead(files.log()));
+        this.log = new OnDemand<>(space.descriptors(), files, () -> space.io().openForRead(files.log()));
         this.ranges = new SegmentRanges(files, indexes, log, space.descriptors());
     }
 

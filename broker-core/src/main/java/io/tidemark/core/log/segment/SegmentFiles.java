@@ -95,6 +95,11 @@ public final class SegmentFiles {
         return base;
     }
 
+    /** Whether these are files of that segment, in any stage. */
+    boolean belongTo(Path logDirectory, long segmentBase) {
+        return base == segmentBase && directory.equals(logDirectory);
+    }
+
     boolean isStaged() {
         return !stage.isEmpty();
     }
@@ -158,6 +163,13 @@ public final class SegmentFiles {
             throw failure;
         }
         return renamed;
+    }
+
+    /** Renames the log file alone to {@code *.deleted}, and returns that name. */
+    public Path markLogDeleted(Files io) throws IOException {
+        Path target = unusedDeletedName(io, log());
+        io.rename(log(), target);
+        return target;
     }
 
     private static @Nullable KafkaStorageException markDeleted(

@@ -125,7 +125,12 @@ public final class SegmentRanges {
 
     /** The largest size up to {@code sizeBytes} to which the file can be truncated without changing what sockets hold; for a removed segment. */
     public long harmlessSize(long sizeBytes) {
-        return sizeBytes >= sentUpTo.get() ? sizeBytes : sizeBytes - sizeBytes % PageCache.MAX_FOLIO_BYTES;
+        return sizeBytes >= sentUpTo.get() ? sizeBytes : wholeFolios(sizeBytes);
+    }
+
+    /** As {@link #harmlessSize}, for a file of which sockets may hold any part. */
+    public static long wholeFolios(long sizeBytes) {
+        return sizeBytes - sizeBytes % PageCache.MAX_FOLIO_BYTES;
     }
 
     /** Forgets the ranges beyond the position. Returns whether there were any: the file must then be replaced, not truncated. */
