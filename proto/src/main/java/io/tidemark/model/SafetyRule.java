@@ -188,6 +188,12 @@ public enum SafetyRule {
     /** A cold start raises epochs to the clock's floor. Without it a broker that cannot detect a restore repeats an epoch. */
     COLD_START_RAISES_EPOCHS("I23", "cold start continues ZooKeeper's epochs"),
 
+    /** A cold start also raises epochs that are ahead of the clock. Without it a broker that cannot detect a restore repeats them. */
+    AHEAD_EPOCHS_FOLLOW_CLOCK("I23", "cold start continues epochs that are ahead of the clock"),
+
+    /** The epoch to which a mirror rises depends on the time. Without it an undetected restore leads to the same one again. */
+    RAISED_EPOCHS_FOLLOW_CLOCK("I23", "mirror's epoch follows only its source's"),
+
     /** A restore raises epochs to the clock's floor. Without it epochs that only lost disks knew are used again. */
     RESTORED_EPOCHS_FOLLOW_CLOCK("I23", "epochs after a restore ignore the clock"),
 

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.MirrorState;
 import io.tidemark.model.MirrorState.Mode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.mirror.MirrorReport;
 
 /** What the leaders of mirrors ask for. A report that is stale, or does not fit the mode, changes nothing. */
@@ -52,8 +53,10 @@ final class MirrorReports {
             String reason = "the source's leader epoch is not below " + ClockFloors.HIGHEST_EPOCH;
             MirrorSteps.begin(draft, partition, MirrorSteps.stopped(partition.mirror(), reason), 0);
         } else if (atLeast > partition.leaderEpoch()) {
-            MirrorSteps.begin(
-                    draft, partition, partition.mirror(), Math.max(atLeast, ClockFloors.epoch(draft.wallMs())));
+            int floor = draft.rules().keeps(SafetyRule.RAISED_EPOCHS_FOLLOW_CLOCK)
+                    ? ClockFloors.epochFrom(atLeast, draft.wallMs())
+                    : Math.max(atLeast, ClockFloors.epoch(draft.wallMs()));
+            MirrorSteps.begin(draft, partition, partition.mirror(), floor);
         }
     }
 }

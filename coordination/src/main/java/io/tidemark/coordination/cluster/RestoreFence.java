@@ -23,7 +23,8 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   every term            producer ids continue from the clock's floor
- *   a cold start          epochs of partitions rise to the clock's floor, unless the cluster has only one broker
+ *   a cold start          epochs of partitions rise to the clock's floor, or to whole periods above it if they are ahead,
+ *                         unless the cluster has only one broker
  *   a restore is known    epochs and producer ids rise above the floors and all that brokers reported; every partition is fenced;
  *                         unfinished reassignments are dropped, with the deletions of copies that they ordered; mirrors are
  *                         stopped; links, retention and compaction are paused
@@ -50,8 +51,14 @@ public final class RestoreFence {
      *
      * @param cold whether the controller's process has never heard from a controller, as after a stop of the whole cluster
      * @param restored what brokers reported, if a restore is announced
+     * @param latestWallMs while clocks disagree, {@code wallMs} is the earliest that the time may be, and this the latest
      */
-    public record Start(long wallMs, boolean cold, Optional<ClusterMark> restored) {}
+    public record Start(long wallMs, boolean cold, Optional<ClusterMark> restored, long latestWallMs) {
+        /** With clocks that agree. */
+        public Start(long wallMs, boolean cold, Optional<ClusterMark> restored) {
+            this(wallMs, cold, restored, wallMs);
+        }
+    }
 
     /** The writes that must be committed before the term begins, and the state that it begins with. */
     public static Decision decide(ClusterState loaded, Start start, SafetyRules rules) {
@@ -70,8 +77,12 @@ public final class RestoreFence {
                 && loaded.incarnations().size() > 1
                 && rules.keeps(SafetyRule.COLD_START_RAISES_EPOCHS)) {
             draft.forEachPartition(partition -> {
-                if (partition.leaderEpoch() < floor) {
-                    draft.put(raised(partition, floor));
+                // By the latest time, or a clock that is behind would make every epoch look ahead.
+                boolean isAhead = ClockFloors.isAhead(partition.leaderEpoch(), start.latestWallMs())
+                        && rules.keeps(SafetyRule.AHEAD_EPOCHS_FOLLOW_CLOCK);
+                int lowest = isAhead ? ClockFloors.epochFrom(partition.leaderEpoch(), start.wallMs()) : floor;
+                if (partition.leaderEpoch() < lowest) {
+                    draft.put(raised(partition, lowest));
                 }
             });
         }

@@ -104,8 +104,9 @@ final class TermStart {
                         .orElse(ClusterMark.NONE))
                 .map(unreadable::usable);
         // A floor cannot be lowered again, so a clock that is disputed must not raise it.
-        long wallMs = ports.clock().earliestWallMs();
-        Decision decision = RestoreFence.decide(loaded, new RestoreFence.Start(wallMs, cold, restored), rules);
+        RestoreFence.Start start = new RestoreFence.Start(
+                ports.clock().earliestWallMs(), cold, restored, ports.clock().latestWallMs());
+        Decision decision = RestoreFence.decide(loaded, start, rules);
         Runnable done = () -> committed.accept(decision);
         store.commit(decision.writes(), outcome -> {
             if (outcome != StateStore.Outcome.COMMITTED) {

@@ -53,15 +53,22 @@ final class MirrorReportsTest {
 
     @Test
     void shouldRaiseTheEpochUnlessTheSourceWouldUseThemUp() {
-        report(cluster, new MirrorReport.RaiseEpoch(FLOOR + 50));
-        assertThat(cluster.partition().leaderEpoch()).isEqualTo(FLOOR + 50);
+        report(cluster, new MirrorReport.RaiseEpoch(FLOOR + 40));
+        assertThat(cluster.partition().leaderEpoch()).isEqualTo(FLOOR + 40);
 
         for (int hostile : List.of(Integer.MAX_VALUE, Integer.MIN_VALUE)) {
             report(cluster, new MirrorReport.RaiseEpoch(hostile));
             assertThat(cluster.partition().mirror().reason()).contains("leader epoch");
             change(cluster, resume());
         }
-        assertThat(cluster.partition().leaderEpoch()).isEqualTo(FLOOR + 54);
+        assertThat(cluster.partition().leaderEpoch()).isEqualTo(FLOOR + 44);
+    }
+
+    @Test
+    void shouldRaiseTheEpochByAWholePeriodForASourceThatIsAheadOfTheClock() {
+        report(cluster, new MirrorReport.RaiseEpoch(FLOOR + 41));
+
+        assertThat(cluster.partition().leaderEpoch()).isEqualTo(FLOOR + ClockFloors.PERIOD);
     }
 
     @Test

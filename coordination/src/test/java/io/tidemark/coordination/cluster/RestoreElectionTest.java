@@ -83,6 +83,35 @@ final class RestoreElectionTest {
     }
 
     @Test
+    void shouldRaiseAnEpochThatIsAheadByTheTimeOfEachColdStart() {
+        // given: a cold start a day later has put the epoch ahead
+        raiseBackupTo(NOW_MS + Duration.ofDays(1).toMillis());
+
+        // when
+        begin(new RestoreFence.Start(NOW_MS, true, Optional.empty()));
+        int forgotten = partition(PARTITION).leaderEpoch();
+        begin(new RestoreFence.Start(NOW_MS + 60_000, true, Optional.empty()));
+
+        // then
+        assertThat(forgotten).isEqualTo(EPOCH_FLOOR + ClockFloors.PERIOD);
+        assertThat(partition(PARTITION).leaderEpoch()).isEqualTo(forgotten + 60);
+    }
+
+    @Test
+    void shouldNotTakeAnEpochForAheadBecauseOneClockIsBehind() {
+        raiseBackupTo(NOW_MS);
+
+        Decision begun = begin(new RestoreFence.Start(NOW_MS - 3_600_000, true, Optional.empty(), NOW_MS));
+
+        assertThat(begun.writes()).isEmpty();
+    }
+
+    private void raiseBackupTo(long wallMs) {
+        backup.replaceState(
+                begin(new RestoreFence.Start(wallMs, true, Optional.empty())).next());
+    }
+
+    @Test
     void shouldNotUseUpTheEpochsForAClockFarInTheFuture() {
         long wrongMs = Instant.parse("2200-01-01T00:00:00Z").toEpochMilli();
 

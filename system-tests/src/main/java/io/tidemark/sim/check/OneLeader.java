@@ -21,14 +21,14 @@ final class OneLeader implements Invariant {
     private long uncoveredFrom = Long.MAX_VALUE;
 
     private int restores;
-    private final IntPredicate isCeilingUnknown;
+    private final IntPredicate wasWiped;
     private final Excuses excuses;
 
     private record Leader(int brokerId, long processNonce, int restores) {}
 
-    /** @param isCeilingUnknown whether that broker has lost its disk, or was not asked because the restore is still undetected */
-    OneLeader(IntPredicate isCeilingUnknown, Excuses excuses) {
-        this.isCeilingUnknown = isCeilingUnknown;
+    /** @param wasWiped whether that broker has lost its disk, and its ceiling with it */
+    OneLeader(IntPredicate wasWiped, Excuses excuses) {
+        this.wasWiped = wasWiped;
         this.excuses = excuses;
     }
 
@@ -64,7 +64,7 @@ final class OneLeader implements Invariant {
     }
 
     private boolean mayRepeat(int epoch, Leader first) {
-        return epoch >= uncoveredFrom && first.restores() < restores && isCeilingUnknown.test(first.brokerId());
+        return epoch >= uncoveredFrom && first.restores() < restores && wasWiped.test(first.brokerId());
     }
 
     private void check(ReplicaMirror mirror, int epoch) {

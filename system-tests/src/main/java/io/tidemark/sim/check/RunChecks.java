@@ -43,7 +43,7 @@ public final class RunChecks {
     private final SortedMap<TopicPartition, Accountable> accountable = new TreeMap<>();
     private final SortedMap<TopicPartition, SortedMap<Long, String>> acked = new TreeMap<>();
     private final Look.History history;
-    private final OneLeader oneLeader = new OneLeader(this::isCeilingUnknown, excuses);
+    private final OneLeader oneLeader = new OneLeader(this::wasWiped, excuses);
     private final InSyncHolds inSyncHolds = new InSyncHolds(excuses);
     private final List<Invariant> invariants;
     private final SortedSet<Integer> witnesses = new TreeSet<>();
@@ -209,8 +209,8 @@ public final class RunChecks {
                 || state.replicas().stream().filter(id -> stale.contains(id)).count() >= state.effectiveMinIsr();
     }
 
-    private boolean isCeilingUnknown(int brokerId) {
-        return isUndetected || wiped.contains(brokerId);
+    private boolean wasWiped(int brokerId) {
+        return wiped.contains(brokerId);
     }
 
     /** Whether a restore may have taken the leader epochs of a mirror back. */
@@ -479,7 +479,7 @@ public final class RunChecks {
                     step.after(),
                     latestEpoch,
                     holdsIn(step.partition()),
-                    id -> wiped.contains(id),
+                    this::wasWiped,
                     this::mayWriteUnaware);
             recallDamage(step.partition(), each);
             isUndetected &= isAdoption;

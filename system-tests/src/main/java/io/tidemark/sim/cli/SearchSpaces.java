@@ -118,6 +118,8 @@ final class SearchSpaces {
             case COLD_START_ASKS_LOGS -> SearchSpace.of(RestoreSequence.ONLY_LOGS_KNOW);
             case RESTORED_EPOCHS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.DISKS_LOST);
             case ROLE_BELOW_CEILING -> SearchSpace.of(RestoreSequence.AHEAD_OF_CLOCK);
+            case AHEAD_EPOCHS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.STALE_LEADER_IS_AHEAD);
+            case RAISED_EPOCHS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.STALE_LEADER_GOES_AHEAD);
             case PRODUCER_IDS_FOLLOW_CLOCK -> SearchSpace.of(RestoreSequence.IDS_IN_NO_MARK);
             case RESTORE_LEAVES_GAP -> SearchSpace.of(RestoreSequence.CONTROLLERS_IN_NO_MARK);
             case ANNOUNCED_EPOCH_IS_STORED -> SearchSpace.of(RestoreSequence.TWICE);

@@ -173,6 +173,31 @@ public enum RestoreSequence {
             at 601ms crash 3 down 2700ms
             at 3s zk-restore unannounced down 1ms
             at 3003ms crash 3 down 300ms
+            """),
+
+    /** The backup has a mirror's epochs ahead of the clock. Broker 3 is down from then on, and starts first. */
+    STALE_LEADER_IS_AHEAD("""
+            mirror-of kafka-4 first-epoch 900000000 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
+            length 6s
+            at 10ms transfer 3
+            at 1s zk-backup
+            at 1001ms crash 3 down 2100ms
+            at 2s transfer 1
+            at 2300ms transfer 2
+            at 3s zk-restore unannounced down 1ms
+            at 3003ms crash 1 down 2500ms
+            at 3003ms crash 2 down 2500ms
+            """),
+
+    /** The same, but the source drives the epochs ahead only after the backup, and again under the stale leader. */
+    STALE_LEADER_GOES_AHEAD("""
+            mirror-of kafka-4 first-epoch 900000000 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
+            length 6s
+            at 0ms zk-backup
+            at 1ms crash 3 down 3100ms
+            at 3s zk-restore unannounced down 1ms
+            at 3003ms crash 1 down 2500ms
+            at 3003ms crash 2 down 2500ms
             """);
 
     /** Has only these plans. */

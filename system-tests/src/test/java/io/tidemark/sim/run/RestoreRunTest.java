@@ -120,6 +120,20 @@ final class RestoreRunTest {
                         });
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "STALE_LEADER_IS_AHEAD, AHEAD_EPOCHS_FOLLOW_CLOCK",
+        "STALE_LEADER_GOES_AHEAD, RAISED_EPOCHS_FOLLOW_CLOCK"
+    })
+    void shouldRepeatNoEpochAheadOfTheClockWhileTheRestoreIsUndetected(RestoreSequence sequence, SafetyRule rule) {
+        RunResult waived = new SimRun(sequence.plan(1, SafetyRules.without(rule)), Trace.OFF).run();
+        RunResult kept = new SimRun(sequence.plan(1, SafetyRules.ALL), Trace.OFF).run();
+
+        assertThat(waived.violated()).contains("OneLeader");
+        assertThat(kept).isInstanceOf(RunResult.Clean.class);
+        assertThat(kept.counts().judged().excuses()).doesNotContainKey(Excuse.REPEATED_EPOCHS);
+    }
+
     private static RunResult run(String text, SafetyRules rules, Trace trace) {
         PlanText.Parsed parsed = PlanText.parse(text);
         assertThat(parsed).isInstanceOf(PlanText.Parsed.Plan.class);
