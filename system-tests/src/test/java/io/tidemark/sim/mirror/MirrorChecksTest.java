@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Planted faults in fixed sequences, which no change of the mixes moves. Most strike after something that is excused. */
 final class MirrorChecksTest {
+    private static final int SEEDS = 20;
+
     // Fails if: LinkFinale leaves out that step
     @ParameterizedTest
     @CsvSource({
@@ -251,15 +253,22 @@ final class MirrorChecksTest {
     // Fails if: MovingGroup accepts any resumption once the source has lost a record
     @Test
     void shouldJudgeAResumptionInFrontOfTheSourcesLoss() {
-        moveGroupAheadOfTheCopy(SafetyRules.ALL);
+        // One group in three never joins, and so does not resume.
+        int seed = IntStream.rangeClosed(1, SEEDS)
+                .filter(each -> moveGroupAheadOfTheCopy(each, SafetyRules.ALL))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no member resumes in " + SEEDS + " seeds"));
 
-        assertThatThrownBy(() -> moveGroupAheadOfTheCopy(SafetyRules.without(SafetyRule.MOVE_AWAITS_MIRROR)))
+        assertThatThrownBy(() -> moveGroupAheadOfTheCopy(seed, SafetyRules.without(SafetyRule.MOVE_AWAITS_MIRROR)))
                 .hasMessageContainingAll("M5", "resumes here at 5, and the group is at 7");
     }
 
-    /** The mirror has five records, the group has read seven, and the source loses its eighth. */
-    private static void moveGroupAheadOfTheCopy(SafetyRules rules) {
-        MirrorRig rig = new MirrorRig(rules, Origin.KAFKA_4, 0);
+    /**
+     * The mirror has five records, the group has read seven, and the source loses its eighth. Returns whether a member has resumed at the
+     * group's offset.
+     */
+    private static boolean moveGroupAheadOfTheCopy(long seed, SafetyRules rules) {
+        MirrorRig rig = new MirrorRig(seed, rules, Origin.KAFKA_4, 0);
         SourceGroup atSource = rig.source.group();
         MovingGroup group = new MovingGroup(rig.link, rig.clients, atSource, rig.operator, rig.counts);
         group.start();
@@ -278,7 +287,7 @@ final class MirrorChecksTest {
         rig.cluster.run(Duration.ofSeconds(3));
         liftQuota.run();
         group.finish();
-        assertThat(rig.counts.all()).containsEntry(MirrorCoverage.MOVED_GROUPS, 1L);
+        return rig.counts.all().getOrDefault(MirrorCoverage.MOVED_GROUPS, 0L) == 1;
     }
 
     /** The mirror has five records, and the source loses its eighth. */

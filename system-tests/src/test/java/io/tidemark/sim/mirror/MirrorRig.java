@@ -58,13 +58,17 @@ final class MirrorRig {
     }
 
     MirrorRig(SafetyRules rules, Origin origin, int firstEpoch, String... settings) {
+        this(1, rules, origin, firstEpoch, settings);
+    }
+
+    MirrorRig(long seed, SafetyRules rules, Origin origin, int firstEpoch, String... settings) {
         configs.put("min.insync.replicas", "2");
         configs.put("segment.bytes", "1024");
         for (String setting : settings) {
             configs.put(setting.substring(0, setting.indexOf('=')), setting.substring(setting.indexOf('=') + 1));
         }
         boolean isCompacted = configs.containsValue("compact");
-        SimWorld world = new SimWorld(1, Trace.lastLines(60));
+        SimWorld world = new SimWorld(seed, Trace.lastLines(60));
         ClusterShape shape =
                 ClusterShape.read(Words.ofLine("brokers 3 session 1s lag 2s").get(0));
         SimSettings brokers = SimRun.settings(shape, rules);
