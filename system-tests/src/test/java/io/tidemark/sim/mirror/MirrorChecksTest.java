@@ -124,6 +124,33 @@ final class MirrorChecksTest {
         assertThatThrownBy(() -> compareWithNothingRead(rig, 2)).hasMessageContainingAll("M1", "has caught up with []");
     }
 
+    // Fails if: Comparison skips a stopped mirror
+    @Test
+    void shouldFindKeysThatAStoppedMirrorHasDropped() {
+        judge(stoppedAfterCleaning(SafetyRules.ALL));
+        MirrorRig rig = stoppedAfterCleaning(SafetyRules.without(SafetyRule.CLEANER_KEEPS_QUIET_KEYS));
+
+        assertThatThrownBy(() -> judge(rig)).hasMessageContainingAll("M1", "has copied up to 40, and lacks");
+    }
+
+    // Fails if: Comparison skips a compacted partition whose source has lost a record
+    @Test
+    void shouldFindDroppedKeysAfterTheSourcesLoss() {
+        judge(cleanedAfterLossAtSource(SafetyRules.ALL));
+        MirrorRig rig = cleanedAfterLossAtSource(SafetyRules.without(SafetyRule.CLEANER_KEEPS_QUIET_KEYS));
+
+        assertThatThrownBy(() -> judge(rig)).hasMessageContainingAll("M1", "has caught up with");
+    }
+
+    // Fails if: Comparison skips a failed-over partition. The history leaves out a record that the source has lost.
+    @Test
+    void shouldFindADuplicateOfALostRecordAfterAFailover() {
+        judge(retriedAfterLossAndFailover(SafetyRules.ALL));
+        MirrorRig rig = retriedAfterLossAndFailover(SafetyRules.without(SafetyRule.FAILOVER_KEEPS_PRODUCERS));
+
+        assertThatThrownBy(() -> judge(rig)).hasMessageContainingAll("M3", "for the second time");
+    }
+
     // Fails if: Comparison skips a partition whose source has lost a record
     @Test
     void shouldCompareAPromotionAfterTheSourcesLoss() {
@@ -131,7 +158,7 @@ final class MirrorChecksTest {
         var unused = rig.source.strike(Trouble.STALL);
         rig.switchBy(Action.PROMOTE);
 
-        assertThatThrownBy(() -> rig.link.compare(true)).hasMessageContainingAll("M3", "lacks", Writable.STALLED);
+        assertThatThrownBy(() -> judge(rig)).hasMessageContainingAll("M3", "lacks", Writable.STALLED);
     }
 
     // Fails if: MissingRecords excuses what a promoted partition has not copied
@@ -235,7 +262,7 @@ final class MirrorChecksTest {
     // Fails if: ReadChecks.onFall() accepts any position once the source has lost a record
     @Test
     void shouldJudgeAPositionInFrontOfTheSourcesLoss() {
-        readAheadOfTheCopy(SafetyRules.ALL);
+        assertThat(readAheadOfTheCopy(SafetyRules.ALL)).isEqualTo(6);
 
         assertThatThrownBy(() -> readAheadOfTheCopy(SafetyRules.without(SafetyRule.POSITION_AWAITS_COPY)))
                 .hasMessageContainingAll("M7", "at offset 6", "is out of range");
@@ -244,10 +271,19 @@ final class MirrorChecksTest {
     // Fails if: EpochReader accepts a truncation from a leader of an earlier epoch
     @Test
     void shouldFindADeposedLeaderThatReportsATruncation() {
-        returnToDeposedLeader(SafetyRules.ALL);
+        assertThat(returnToDeposedLeader(SafetyRules.ALL, -1)).isEqualTo(7);
 
-        assertThatThrownBy(() -> returnToDeposedLeader(SafetyRules.without(SafetyRule.COPIED_EPOCH_STAYS_OPEN)))
+        assertThatThrownBy(() -> returnToDeposedLeader(SafetyRules.without(SafetyRule.COPIED_EPOCH_STAYS_OPEN), -1))
                 .hasMessageContainingAll("M7", "at offset 7", "ends at 5");
+    }
+
+    // Fails if: EpochReader accepts OFFSET_OUT_OF_RANGE from a leader of an earlier epoch
+    @Test
+    void shouldFindADeposedLeaderThatCallsAPositionOutOfRange() {
+        assertThat(returnToDeposedLeader(SafetyRules.ALL, 7)).isEqualTo(7);
+
+        assertThatThrownBy(() -> returnToDeposedLeader(SafetyRules.without(SafetyRule.POSITION_AWAITS_COPY), 7))
+                .hasMessageContainingAll("M7", "at offset 7", "is out of range");
     }
 
     // Fails if: MovingGroup accepts any resumption once the source has lost a record
@@ -290,19 +326,23 @@ final class MirrorChecksTest {
         return rig.counts.all().getOrDefault(MirrorCoverage.MOVED_GROUPS, 0L) == 1;
     }
 
-    /** The mirror has five records, and the source loses its eighth. */
-    private static void readAheadOfTheCopy(SafetyRules rules) {
+    /** The mirror has five records, and the source loses its eighth. Returns where a consumer is that began at offset 6. */
+    private static long readAheadOfTheCopy(SafetyRules rules) {
         MirrorRig rig = caughtUp(rules);
         var unused = rig.pause();
         rig.write(3);
         rig.source.reelect(7);
         EpochReader reader = rig.startReader(6, -1);
         rig.cluster.run(Duration.ofSeconds(1));
-        assertThat(reader.position()).isEqualTo(6);
+        return reader.position();
     }
 
-    /** A consumer reads two more records at the next leader, and then reaches only the old one. */
-    private static void returnToDeposedLeader(SafetyRules rules) {
+    /**
+     * A consumer gets to offset 7 at the next leader, and then reaches only the old one, which has five records. Returns its position.
+     *
+     * @param from where it begins, without an epoch; -1 for the log start
+     */
+    private static long returnToDeposedLeader(SafetyRules rules, long from) {
         MirrorRig rig = caughtUp(rules);
         SimCluster cluster = rig.cluster;
         int deposed = cluster.leader().orElseThrow();
@@ -314,14 +354,16 @@ final class MirrorChecksTest {
         rig.await(
                 "another leads", () -> cluster.leader().filter(others::contains).isPresent());
         rig.write(2);
-        EpochReader reader = rig.startReader(-1, -1);
-        rig.await("all is read", () -> reader.position() == 7);
+        rig.await("it has copied", () -> cluster.checks().committedEnd(MirrorRig.PARTITION) == 7);
+        EpochReader reader = rig.startReader(from, -1);
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(reader.position()).isEqualTo(7);
 
         var unused = rig.source.network().cut();
         others.forEach(cluster::crash);
         cluster.resume(deposed);
         cluster.run(Duration.ofSeconds(5));
-        assertThat(reader.position()).isEqualTo(7);
+        return reader.position();
     }
 
     private static MirrorRig linked(SafetyRules rules) {
@@ -339,6 +381,56 @@ final class MirrorChecksTest {
 
     private static void compareWithNothingRead(MirrorRig rig, long endOffset) {
         new Comparison(rig.log(), List.of(), endOffset, new MissingRecords(rig.log(), endOffset, false)).check(false);
+    }
+
+    /** The checks with which a run ends. */
+    private static void judge(MirrorRig rig) {
+        rig.link.compare(rig.operator.hasPromoted());
+        rig.cluster.checks().compareReplicas();
+    }
+
+    private static MirrorRig stoppedAfterCleaning(SafetyRules rules) {
+        MirrorRig rig = compacted(rules);
+        rig.createLink();
+        cleanTwice(rig);
+        rig.source.reelect(39);
+        var unused = rig.awaitStop();
+        return rig;
+    }
+
+    private static MirrorRig cleanedAfterLossAtSource(SafetyRules rules) {
+        MirrorRig rig = compacted(rules);
+        rig.write(3);
+        rig.source.reelect(2);
+        rig.createLink();
+        cleanTwice(rig);
+        return rig;
+    }
+
+    private static MirrorRig compacted(SafetyRules rules) {
+        return new MirrorRig(rules, Origin.KAFKA_4, 0, "cleanup.policy=compact", "min.cleanable.dirty.ratio=0");
+    }
+
+    /** Forty records with keys of their own. */
+    private static void cleanTwice(MirrorRig rig) {
+        for (int pass = 0; pass < 2; pass++) {
+            rig.write(20);
+            rig.settle();
+        }
+    }
+
+    /** The source loses a record that was copied, and its producer sends it again here. */
+    private static MirrorRig retriedAfterLossAndFailover(SafetyRules rules) {
+        MirrorRig rig = caughtUp(rules);
+        ProducedBatch retried = batch(rig, 1, "retried");
+        rig.write(retried);
+        rig.settle();
+        var unused = rig.pause();
+        rig.source.reelect(5);
+        rig.switchBy(Action.FAILOVER);
+        send(rig, rig.writes, retried);
+        rig.settle();
+        return rig;
     }
 
     private static void playFinale(MirrorRig rig) {
