@@ -103,9 +103,14 @@ final class OtherClientsCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1", "160, 0", "161, 1"})
-    void shouldExcuseKafkajsOnlyNearAFault(int second, long illegal) {
-        String error = "commit: KafkaJSProtocolError NOT_COORDINATOR_FOR_GROUP (retriable)";
+    @CsvSource({
+        "0, commit: KafkaJSProtocolError NOT_COORDINATOR_FOR_GROUP (retriable), 1",
+        "160, commit: KafkaJSProtocolError NOT_COORDINATOR_FOR_GROUP (retriable), 0",
+        "161, commit: KafkaJSProtocolError NOT_COORDINATOR_FOR_GROUP (retriable), 1",
+        "160, poll: KafkaJSGroupCoordinatorNotFound, 0",
+        "161, poll: KafkaJSGroupCoordinatorNotFound, 1"
+    })
+    void shouldExcuseKafkajsOnlyNearAFault(int second, String error, long illegal) {
         events.add(new ClientEvent(
                 second * SECOND, second * SECOND, Library.KAFKAJS, Role.TRANSACTIONAL, Kind.FATAL, List.of(), error));
 

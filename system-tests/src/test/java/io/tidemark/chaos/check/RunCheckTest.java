@@ -17,6 +17,7 @@ import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Promises.Durability;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.model.Sample;
 import io.tidemark.checker.Standing;
 import io.tidemark.history.Phase;
 import io.tidemark.history.SendMode;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -480,6 +482,39 @@ final class RunCheckTest {
         assertThat(verdict.summary())
                 .anyMatch(line -> line.startsWith("  committed-records-cut (" + unexplained + ")"))
                 .anyMatch(line -> line.startsWith("  allowed: high-watermark-fell (" + damages + ")"));
+    }
+
+    // Fails if: damage excuses truncations for the rest of the run.
+    @ParameterizedTest
+    @CsvSource({"1,0", "2,1"})
+    void shouldFailByASecondCutOfACopyThatWasDamagedOnce(int cuts, int exitCode) throws IOException {
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        for (int i = 0; i < cuts; i++) {
+            process("WARN  chaos-events-0 was cut below its high watermark");
+        }
+
+        assertThat(run.finish().exitCode()).isEqualTo(exitCode);
+    }
+
+    // Fails if: damage excuses a falling high watermark for the rest of the run.
+    @ParameterizedTest
+    @CsvSource({"1,0", "2,1"})
+    void shouldFailByASecondFallOfACopyThatWasDamagedOnce(int falls, int exitCode) {
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        for (int i = 0; i < falls; i++) {
+            sampleFirstCopy(5);
+            sampleFirstCopy(4);
+            run.pass(11_000);
+        }
+
+        assertThat(run.finish().exitCode()).isEqualTo(exitCode);
+    }
+
+    /** The first broker reports only the first partition. */
+    private void sampleFirstCopy(long highWatermark) {
+        Sample.Partition copy = new Sample.Partition(0, 1, 0, 0, BOTH, BOTH, highWatermark, highWatermark, List.of());
+        run.recording.sampled(new Sample(run.recording.nowNanos(), 1, 1, 1, List.of(copy), Map.of()));
+        run.pass(1);
     }
 
     /** A process of the first broker starts, logs these entries and is killed. */
