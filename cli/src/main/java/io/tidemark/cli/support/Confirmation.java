@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -17,7 +16,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Lets a person think again; mixed into each destructive command. Asks on standard error, and only at a terminal.
- * What is not confirmed fails the command with {@link ExitCode#REFUSED}.
+ * What is not confirmed fails the command with {@link ExitCode#REFUSED}; if nobody could be asked, the question is printed as a warning.
  *
  * <p>A command calls it in a dry run too. It then prints the question as a warning and returns, so the caller must still leave out the change.
  */
@@ -95,14 +94,18 @@ public final class Confirmation {
     /** Records the question. A dry run prints it, and needs no answer. */
     private boolean needsAnswer(Question question) {
         questions.add(question);
-        CommandLine line = command.commandLine();
-        OptionSpec dryRun = line.getCommandSpec().findOption("--dry-run");
+        OptionSpec dryRun = command.commandLine().getCommandSpec().findOption("--dry-run");
         if (dryRun == null || !Boolean.TRUE.equals(dryRun.getValue())) {
             return true;
         }
-        question.warnings().forEach(line.getErr()::println);
-        line.getErr().flush();
+        warn(question);
         return false;
+    }
+
+    private void warn(Question question) {
+        PrintWriter err = command.commandLine().getErr();
+        question.warnings().forEach(err::println);
+        err.flush();
     }
 
     /** A name with control characters is typed as it is shown. */
@@ -135,7 +138,11 @@ public final class Confirmation {
         }
     }
 
-    private static CommandFailure refused(String refusal, String next) {
+    /** Of the last question. */
+    private CommandFailure refused(String refusal, String next) {
+        if (!canAsk()) {
+            warn(questions.get(questions.size() - 1));
+        }
         return new CommandFailure(ExitCode.REFUSED, refusal + ": not confirmed", next);
     }
 }

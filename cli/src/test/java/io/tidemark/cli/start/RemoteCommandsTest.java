@@ -149,6 +149,16 @@ final class RemoteCommandsTest {
         assertThat(err.toString()).contains("not confirmed").contains("--yes");
     }
 
+    // Fails if: Confirmation shows its question only at a terminal
+    @Test
+    void shouldSayWhatWasNotConfirmed() throws IOException {
+        assertThat(ask("topic", "delete", "orders")).isEqualTo(4);
+        assertThat(err.toString().lines().findFirst().orElseThrow())
+                .startsWith("warning: ")
+                .contains("orders", "records");
+        assertThat(out).hasToString("");
+    }
+
     @Test
     void shouldRefuseToDeleteRecordsUnconfirmed() throws IOException {
         assertThat(ask("topic", "trim", "orders", "-p", "0", "--to", "5")).isEqualTo(4);
