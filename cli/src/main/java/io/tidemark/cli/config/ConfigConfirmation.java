@@ -4,21 +4,23 @@ import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Metadata;
 import io.tidemark.core.config.TieringKeys;
 import io.tidemark.model.ConfigEntry;
+import io.tidemark.model.ConfigEntry.Source;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Asks before a change of settings that can cost records, whichever command makes it. Blocks. */
 public final class ConfigConfirmation {
-    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
+    /** What a shorter retention or another cleanup policy does. */
+    public static final String DELETION = "Records outside the new retention or cleanup policy will be deleted.";
 
-    /** Keys whose change can delete records, under a broker's or a topic's name. */
-    private static final Pattern DELETING =
-            Pattern.compile("(log\\.)?(retention\\.(ms|bytes)|cleanup\\.(policy|paused))");
+    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
 
     private final ClusterOptions cluster;
     private final Admin admin;
@@ -39,7 +41,7 @@ public final class ConfigConfirmation {
 
     /** Whether a change of this setting can delete records. */
     public static boolean canDelete(String key) {
-        return DELETING.matcher(key).matches();
+        return CleanupChange.DELETING.matcher(key).matches();
     }
 
     /** Fails the command unless the change, which leaves the overrides {@code after}, is harmless or confirmed. */
@@ -47,9 +49,10 @@ public final class ConfigConfirmation {
             Confirmation confirmation, Map<String, String> set, Collection<String> unset, Map<String, String> after) {
         String label = (kind + " " + name).strip();
         String refusal = label + " was not changed";
-        boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(ConfigConfirmation::canDelete);
-        String effect = "The overrides of " + label + " will be " + after + "."
-                + (deletes ? " Records outside the new retention or cleanup policy will be deleted." : "");
+        List<String> deletions = deletions(set, unset);
+        List<String> sentences = new ArrayList<>(deletions);
+        sentences.add("The overrides of " + label + " will be " + after + ".");
+        String effect = String.join(" ", sentences);
         String losses = "";
         if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equalsIgnoreCase("true")
                 || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
@@ -60,9 +63,37 @@ public final class ConfigConfirmation {
         }
         if (!losses.isEmpty()) {
             confirmation.require(name.isEmpty() ? label : name, effect + losses, refusal);
-        } else if (deletes) {
+        } else if (!deletions.isEmpty()) {
             confirmation.require(effect, refusal);
         }
+    }
+
+    /** Sentences that say what the change lets retention and compaction delete; none if it deletes nothing. */
+    public List<String> deletions(Map<String, String> set, Collection<String> unset) {
+        if (Stream.concat(set.keySet().stream(), unset.stream()).noneMatch(ConfigConfirmation::canDelete)) {
+            return List.of();
+        }
+        Source level = switch (kind) {
+            case topic -> Source.TOPIC;
+            case broker, loggers -> Source.BROKER;
+            case cluster -> Source.CLUSTER;
+            case group -> Source.GROUP;
+        };
+        CleanupChange change = new CleanupChange(level, set, unset);
+        Metadata metadata = cluster.answer(
+                "cannot read the settings",
+                kind == ConfigTarget.Kind.topic ? admin.describeTopic(name) : admin.describeCluster());
+        BrokerSettings brokers = new BrokerSettings(admin, metadata, kind, name);
+        List<String> sentences = new ArrayList<>(change.risks(brokers));
+        if (!sentences.isEmpty()) {
+            sentences.add(DELETION);
+        }
+        if (change.endsPause(brokers)) {
+            sentences.add(change.endOfPause(
+                    metadata.topics().values(),
+                    brokers.all().flatMap(Optional::stream).toList()));
+        }
+        return sentences;
     }
 
     private boolean disablesTiering(Map<String, String> after) {

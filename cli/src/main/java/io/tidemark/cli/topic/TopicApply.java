@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -160,15 +159,19 @@ final class TopicApply extends TopicsFileCommand {
                 risks.addAll(AclRisks.of(cluster.answer("cannot read the ACLs", admin.describeAcls()), acls.change()));
             }
         }
-        if (alters(steps).stream()
-                .flatMap(alter -> alter.differences().stream())
-                .anyMatch(row -> ConfigConfirmation.canDelete(Objects.requireNonNull(row.key())))) {
-            risks.add("Records outside the new retention or cleanup policy will be deleted.");
+        if (alters(steps).stream().anyMatch(alter -> deletes(admin, alter))) {
+            risks.add(ConfigConfirmation.DELETION);
         }
         if (!risks.isEmpty()) {
             output.output().note("warning: " + String.join(" ", risks));
         }
         return !risks.isEmpty();
+    }
+
+    private boolean deletes(Admin admin, Alter alter) {
+        return !ConfigConfirmation.ofTopic(cluster, admin, alter.topic().name())
+                .deletions(alter.set(), alter.unset())
+                .isEmpty();
     }
 
     private static List<Alter> alters(List<Step> steps) {
