@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 final class AbortIndexes {
     private static final Logger LOG = LoggerFactory.getLogger(AbortIndexes.class);
 
+    /** A replay's first trusted offset, so that it reads only the batches that open or end a transaction beyond their headers. */
+    private static final long TRUST_ALL = 0;
+
     private AbortIndexes() {}
 
     /**
@@ -48,7 +51,7 @@ final class AbortIndexes {
             long firstNeeded = Math.min(Math.max(segment.base(), firstAbortOffset), endOffset);
             Optional<ProducerSnapshot> snapshot = rebuild.newest(view, firstNeeded);
             if (replay == null || (snapshot.isPresent() && snapshot.get().endOffset() > replay.nextOffset())) {
-                replay = new ProducerReplay(view, new ProducerStates(), snapshot, 0);
+                replay = new ProducerReplay(view, new ProducerStates(), snapshot, TRUST_ALL);
             }
             replay.upTo(segment.base(), entry -> {});
             Writer writer = new Writer(segment.aborts());
