@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import static io.tidemark.sim.run.WrittenPlans.assertFoundAfter;
+import static io.tidemark.sim.run.WrittenPlans.says;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.FlushMode;
@@ -151,7 +152,11 @@ final class AfterLossRunTest {
                 """ + each(1, 3, "at 1500ms hold fetch %d -> coordinator for 1400ms");
 
         assertFoundAfter(
-                Excuse.LOST_GROUP_RECORDS, SafetyRule.FAILED_WRITE_DROPS_SHARD, "CommitsKept", ALL_WIPED + plan);
+                Excuse.LOST_GROUP_RECORDS,
+                SafetyRule.FAILED_WRITE_DROPS_SHARD,
+                "CommitsKept",
+                ALL_WIPED + plan,
+                says("-> PartitionResults[errors={sim-5=NONE}], but committed is"));
     }
 
     private static String producers(int count, String protocol) {

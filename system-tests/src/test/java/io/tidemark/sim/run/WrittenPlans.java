@@ -27,8 +27,20 @@ final class WrittenPlans {
 
     /** The same, in a run that has used the excuse before its violation. */
     static void assertFoundAfter(Excuse used, SafetyRule waived, String check, String plan) {
-        assertFound(
-                waived, check, written(plan), (run, result) -> run.usedExcuses().contains(used));
+        assertFoundAfter(used, waived, check, plan, any -> true);
+    }
+
+    static void assertFoundAfter(
+            Excuse used, SafetyRule waived, String check, String plan, Predicate<RunResult> isMeant) {
+        BiPredicate<SimRun, RunResult> hasCause =
+                (run, result) -> run.usedExcuses().contains(used) && isMeant.test(result);
+        assertFound(waived, check, written(plan), hasCause);
+    }
+
+    /** Tells the violations of one check apart. */
+    static Predicate<RunResult> says(String text) {
+        return result -> result instanceof RunResult.Violated violated
+                && violated.message().contains(text);
     }
 
     static void assertFound(
