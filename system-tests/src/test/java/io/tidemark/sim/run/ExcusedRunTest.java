@@ -3,6 +3,7 @@ package io.tidemark.sim.run;
 import static io.tidemark.sim.run.WrittenPlans.assertFound;
 import static io.tidemark.sim.run.WrittenPlans.assertFoundAfter;
 import static io.tidemark.sim.run.WrittenPlans.run;
+import static io.tidemark.sim.run.WrittenPlans.says;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.SafetyRule;
@@ -143,6 +144,48 @@ final class ExcusedRunTest {
                 """;
 
         assertFound(SafetyRule.REPLICA_STORES_DELETION, "MirrorsSettle", MIRROR + faults, any -> true);
+    }
+
+    // The wiped replicas restart at the old tier's end, and one leads before the new tier has got there.
+    // Fails if: the operator trims a gap that follows a purge
+    @Test
+    void shouldFindAGapInANewTierAfterAPurge() {
+        String plan = """
+                brokers 3 session 600ms lag 300ms
+                tiering part 200 block 150 page 3 catch-up 400 cache 8192 upload 50ms local 0 0ms
+                length 3s
+                at 1000ms wipe 2 down 20ms
+                at 1000ms wipe 3 down 20ms
+                at 2200ms tiered-topic disable
+                at 2600ms tiered-topic enable
+                at 2640ms store down all for 300ms
+                at 2700ms tiered-topic hand-over
+                """;
+
+        assertFound(
+                SafetyRule.NEW_TIER_OWES_NO_EVICTED,
+                "TiersSettle",
+                plan,
+                says("are neither in the tier nor in the local log"));
+    }
+
+    // Fails if: FENCED_TIER ends a run whose restore was announced, and whose disks are intact
+    @Test
+    void shouldFindATierThatAForgottenEpochFences() {
+        String plan = """
+                brokers 3 min.insync.replicas 1 session 1s lag 600ms
+                tiering part 400 block 150 page 3 catch-up 900 cache 8192 upload 50ms local 1 0ms
+                mirror-of kafka-4 first-epoch 900000000 backlog 300ms lane 800 uncommitted 500 retention 0ms repairs
+                length 3s
+                at 1s zk-backup
+                at 1010ms transfer 1
+                at 1040ms transfer 2
+                at 1070ms transfer 3
+                at 1100ms transfer 1
+                at 1150ms zk-restore announced down 100ms
+                """;
+
+        assertFound(SafetyRule.ROLE_BELOW_CEILING, "TiersSettle", plan, says("does not continue its tier"));
     }
 
     // Fails if: MovingGroup joins when a commit is refused after a loss
