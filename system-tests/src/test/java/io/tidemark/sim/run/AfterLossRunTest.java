@@ -159,6 +159,24 @@ final class AfterLossRunTest {
                 says("-> PartitionResults[errors={sim-5=NONE}], but committed is"));
     }
 
+    // No client's history has this topic, so only the comparison shows the missing key.
+    // Fails if: RunChecks does not compare the replicas of a compacted partition after a loss
+    @Test
+    void shouldCompareTheReplicasOfTheOffsetsTopicAfterALoss() {
+        String plan = """
+                client 100 acks all idempotence on partition 5 rate 30
+                member 200 group a consumer instance 0 start 0ms
+                at 1000ms stop 3 down 3s
+                """;
+
+        assertFoundAfter(
+                Excuse.LOST_GROUP_RECORDS,
+                SafetyRule.CLEANER_KEEPS_QUIET_KEYS,
+                "ReplicasEqual",
+                ALL_WIPED + plan,
+                says("I2: __consumer_offsets-"));
+    }
+
     private static String producers(int count, String protocol) {
         return each(300, 299 + count, "txn-producer %d " + protocol + " timeout 300ms");
     }
