@@ -64,6 +64,20 @@ final class AckedByEnoughTest {
         refuses(async, "where m0@0 is committed");
     }
 
+    // Fails if: an unclean election turns AckedByEnough off for what its winner acknowledges
+    @Test
+    void shouldFindAnEarlyAnswerAfterAnUncleanElection() {
+        accepts(async);
+        PartitionState unclean = rig.record(CheckRig.state(3, 1, 1, 3));
+        rig.replica(1).shows(unclean, Role.FOLLOWER, 0);
+        rig.replica(3).append(1, "m1").shows(unclean, Role.LEADER, 0);
+        accepts(async);
+
+        rig.acknowledge(3, 0, "m1", unclean);
+
+        assertThatThrownBy(() -> rig.check(async)).hasMessageContaining("I13: broker 3 acknowledged");
+    }
+
     // I6, I8: a member is counted that does not hold it
     // Fails if: AckedByEnough.isEnough counts members, not copies
     @Test
