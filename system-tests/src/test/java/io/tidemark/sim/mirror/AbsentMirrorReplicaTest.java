@@ -68,7 +68,7 @@ final class AbsentMirrorReplicaTest {
         rig.createLink();
         rig.write(3);
         rig.settle();
-        int away = 1 + rig.cluster.leader().orElseThrow() % 3;
+        int away = follower(rig);
         deleteWhileAway(rig, away);
         rig.cluster.start(away);
         rig.settle();
@@ -104,9 +104,8 @@ final class AbsentMirrorReplicaTest {
         rig.write(15);
         rig.settle();
         // The others make a second pass, which this one misses.
-        int away = 1 + rig.cluster.leader().orElseThrow() % 3;
-        rig.cluster.stopCleanly(away);
-        rig.await("it has stopped", () -> !rig.cluster.isRunning(away));
+        int away = follower(rig);
+        stop(rig, away);
         rig.write(15);
         rig.cluster.run(Duration.ofSeconds(1));
         rig.cluster.start(away);
@@ -115,13 +114,21 @@ final class AbsentMirrorReplicaTest {
     }
 
     private static void deleteWhileAway(MirrorRig rig, int away) {
-        rig.cluster.stopCleanly(away);
-        rig.await("it has stopped", () -> !rig.cluster.isRunning(away));
+        stop(rig, away);
         rig.write(rig.batch(ProducedBatch.Kind.PLAIN, ProducerStamp.NONE, KEY, null));
         for (int round = 0; round < 5; round++) {
             rig.write(15);
             rig.cluster.run(Duration.ofSeconds(1));
         }
+    }
+
+    private static int follower(MirrorRig rig) {
+        return 1 + rig.cluster.leader().orElseThrow() % 3;
+    }
+
+    private static void stop(MirrorRig rig, int away) {
+        rig.cluster.stopCleanly(away);
+        rig.await("it has stopped", () -> !rig.cluster.isRunning(away));
     }
 
     private static List<RecordMark> recordsOfKey(SimCluster cluster, int broker) {
