@@ -45,7 +45,8 @@ final class DelayedDeletion {
             long sizeBytes = segment.sizeBytes();
             List<Path> renamed = segment.remove();
             if (!renamed.isEmpty()) {
-                doomed.add(new DoomedSegment(state, segment.base(), renamed, sizeBytes, segment.ranges()::harmlessSize));
+                doomed.add(
+                        new DoomedSegment(state, segment.base(), renamed, sizeBytes, segment.ranges()::harmlessSize));
             }
         }
         return doomed;
@@ -65,7 +66,8 @@ final class DelayedDeletion {
     void discardIfLarge(SegmentFiles copy, long sizeBytes) throws IOException {
         if (PacedDeleter.isLarge(sizeBytes)) {
             List<Path> renamed = List.of(copy.markLogDeleted(state.space.io()));
-            unlinkAfter(Duration.ZERO, List.of(new DoomedSegment(state, copy.base(), renamed, sizeBytes, size -> size)));
+            unlinkAfter(
+                    Duration.ZERO, List.of(new DoomedSegment(state, copy.base(), renamed, sizeBytes, size -> size)));
         }
     }
 

@@ -476,11 +476,7 @@ public final class RunChecks {
                     .max()
                     .orElse(-1);
             each.electedAfterRestore(
-                    step.after(),
-                    latestEpoch,
-                    holdsIn(step.partition()),
-                    this::wasWiped,
-                    this::mayWriteUnaware);
+                    step.after(), latestEpoch, holdsIn(step.partition()), this::wasWiped, this::mayWriteUnaware);
             recallDamage(step.partition(), each);
             isUndetected &= isAdoption;
         } else if (!states.isUnclean(step)) {
