@@ -15,6 +15,9 @@ public record Tolerance(String pattern, String why) {
                     "(links|open-for-append|truncate|close) .*\\.deleted",
                     "a large file shrinks before its unlink: it is unlinked as it is"),
             new Tolerance("delete .*-delete(/.*)?", "a deleted partition's files: the next start deletes them"),
+            new Tolerance(
+                    "(size|links|open-for-append|truncate|close) .*-delete/.*",
+                    "a deleted partition's file shrinks before its unlink: it is unlinked as it is"),
             new Tolerance("list .*-delete", "a deleted partition's files: the next start deletes them"),
             new Tolerance("delete .*\\.tmp", "a file that was not finished, at a start: the next one tries again"),
             new Tolerance("delete .*\\.snapshot", "an old snapshot of producers, which is right but not needed"),

@@ -12,6 +12,8 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -234,9 +236,14 @@ final class LogCleaning implements CleanableLog {
             if (state.isUsable()) {
                 parts.deletion.discardIfLarge(copy, sizeBytes);
             }
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted with a swap that was taken back", copy.log());
         } catch (IOException e) {
-            // A swap that was taken back has left no file of that name.
-            LOG.debug("cannot rename {} for its deletion", copy.log(), e);
+            // Thrown on the scheduler, because the cleaner may be stopping, or handling another failure.
+            RuntimeException failure = state.fence("rename for deletion", e);
+            state.afterUnlock(() -> state.scheduler.schedule(Duration.ZERO, () -> {
+                throw failure;
+            }));
         } finally {
             state.unlock();
         }

@@ -182,10 +182,7 @@ final class PacedDeleterTest {
     @Test
     void shouldFreeTheCopyOfAnAbortedCleaningInSteps() throws Exception {
         // given
-        CleanerRig cleaning = cleaningALargeSegment();
-        while (copiedBytes() < 2 * MEBIBYTE) {
-            assertThat(cleaning.step()).isTrue();
-        }
+        CleanerRig cleaning = copyingALargeSegment();
         long copiedBytes = copiedBytes();
 
         // when
@@ -198,6 +195,23 @@ final class PacedDeleterTest {
         rig.scheduler.advance(Duration.ofSeconds(1));
         assertThat(rig.filesWith(".deleted")).isEmpty();
         cleaning.requireHealthy();
+    }
+
+    // Fails if: LogCleaning.discardIfLarge ignores a failure, or throws it into the cleaner's stop
+    @Test
+    void shouldFenceTheLogIfACopyCannotBeRenamedForItsDeletion() throws Exception {
+        // given
+        CleanerRig cleaning = copyingALargeSegment();
+        plan.add(FaultRule.failing(FileOperation.RENAME, "*.cleaned"));
+
+        // when
+        cleaning.stop();
+        rig.scheduler.runDue();
+
+        // then
+        assertThat(rig.filesWith(".cleaned")).isEmpty();
+        assertThat(rig.failures).singleElement().isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(() -> CleanerRig.write(rig.log(), "k=v")).isInstanceOf(KafkaStorageException.class);
     }
 
     // Fails if: OpenSwap.settle unlinks a large copy whole
@@ -238,6 +252,14 @@ final class PacedDeleterTest {
             CleanerRig.write(log, "k" + Math.max(1, i) + "=" + "v".repeat(BATCH_BYTES - 1_000));
         }
         return new CleanerRig(rig);
+    }
+
+    private CleanerRig copyingALargeSegment() throws Exception {
+        CleanerRig cleaning = cleaningALargeSegment();
+        while (copiedBytes() < 2 * MEBIBYTE) {
+            assertThat(cleaning.step()).isTrue();
+        }
+        return cleaning;
     }
 
     private long copiedBytes() throws Exception {
