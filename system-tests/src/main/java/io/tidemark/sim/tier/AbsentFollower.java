@@ -40,7 +40,7 @@ final class AbsentFollower {
 
     /** Stops a follower that has a record which it cannot have evicted. */
     private int leave() {
-        int id = steps.follower(partition).orElseThrow();
+        int id = awaitFollower();
         Runnable end = store.fail(SimStore.Outage.DOWN, OptionalInt.empty());
         steps.write(partition);
         cluster.crash(id);
@@ -53,9 +53,10 @@ final class AbsentFollower {
 
     /** R8: it has all records, so it needs no tier, although the leader can no longer compare a batch. */
     private void rejoin(int id) {
+        int nextLeader = awaitFollower();
         awaitEvicted();
         Runnable end = store.fail(SimStore.Outage.DOWN, OptionalInt.empty());
-        steps.elect(partition, steps.follower(partition).orElseThrow());
+        steps.elect(partition, nextLeader);
         cluster.start(id);
         steps.await(
                 "broker " + id + " has all of " + partition + ", and does not join without the store",
@@ -81,6 +82,14 @@ final class AbsentFollower {
             throw TierRule.R2.violation(
                     "broker " + id + " has dropped the last copy of offset " + (endOffset - 1) + " of " + partition);
         }
+    }
+
+    /** A removal that was proposed during a fault may take effect only now, and that follower has to join again. */
+    private int awaitFollower() {
+        steps.await(
+                partition + " has no follower in sync",
+                () -> steps.follower(partition).isPresent());
+        return steps.follower(partition).orElseThrow();
     }
 
     private void awaitEvicted() {
