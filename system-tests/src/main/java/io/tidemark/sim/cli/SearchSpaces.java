@@ -249,6 +249,7 @@ final class SearchSpaces {
         return switch (rule) {
             case SOURCE_HAS_LAST_EPOCH -> kafka.only(SOURCE).having("source cut.*\n.*source elect-unclean");
             case RESTART_AT_SOURCE_START -> kafka.only(SOURCE).having("source cut.*\n.*source trim-all");
+            case EPOCH_KEEPS_ITS_MARGIN -> SearchSpace.of(RareSequence.SOURCE_JUST_AHEAD);
             case STOP_IS_CONFIRMED -> SearchSpace.of(RareSequence.WRONG_EPOCH_END);
             case LAG_IS_CONFIRMED -> kafka.only(SOURCE).having("source quota");
             case PROOF_NEEDS_LOG_END -> kafka.having("source stall");
@@ -265,7 +266,6 @@ final class SearchSpaces {
             case REMOVED_POSITION_FAILS,
                     RESET_AWAITS_CONSUMERS,
                     RESET_MOVES_OWN_OFFSETS,
-                    EPOCH_KEEPS_ITS_MARGIN,
                     OWN_EPOCH_STAYS_OPEN,
                     COPY_NEEDS_NO_SOURCE_START,
                     PAUSE_RECHECKS_TOPIC_ID -> kafka.steps(0).only().having("mirror-of kafka-2.8");

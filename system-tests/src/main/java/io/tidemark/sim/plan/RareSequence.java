@@ -263,6 +263,12 @@ public enum RareSequence {
             at 0ms transfer 1
             at 300ms source damage-offset
             at 300ms transfer 2
+            """),
+    /** The source's epoch is 30 above the floor at a run's start. Any other lead lets the clock give the mirror a margin. */
+    SOURCE_JUST_AHEAD("""
+            brokers 3 session 600ms lag 400ms
+            mirror-of kafka-2.8 first-epoch 23241630 backlog 300ms lane 800 uncommitted 500 retention 0ms
+            length 600ms
             """);
 
     private static final int FIRST_PRODUCER = 300;
