@@ -4,6 +4,7 @@ import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Document;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Explanation;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
@@ -16,6 +17,7 @@ import io.tidemark.client.admin.QueueProgress;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.GroupConfig;
+import io.tidemark.client.consumer.LogTruncatedException;
 import io.tidemark.client.consumer.OffsetOutOfRangeException;
 import io.tidemark.client.consumer.StartAt;
 import io.tidemark.client.net.Metadata;
@@ -288,6 +290,8 @@ public final class ConsumeCommand implements Callable<Integer> {
                     ExitCode.FAILED,
                     String.valueOf(e.getMessage()),
                     "tidemark group seek GROUP --to +0 moves such offsets to the nearest end of the log");
+        } catch (LogTruncatedException e) {
+            throw Explanation.of(e, true);
         } catch (TidemarkException e) {
             throw cluster.explain("cannot read in group " + group, e);
         }

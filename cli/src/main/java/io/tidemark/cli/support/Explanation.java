@@ -1,7 +1,10 @@
 package io.tidemark.cli.support;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.consumer.LogTruncatedException;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.InvalidBatchException;
 
 /** What a failed request means for the person who made it: exit code, message, next step. */
 public final class Explanation {
@@ -45,6 +48,27 @@ public final class Explanation {
     public static CommandFailure of(TidemarkException failure) {
         String message = String.valueOf(failure.getMessage());
         return new CommandFailure(exitCode(failure.error()), message, next(failure.error()));
+    }
+
+    /** The failure of a consumer that is ahead of its log, with the command that continues at the first offset that differs. */
+    public static CommandFailure of(LogTruncatedException failure, boolean inGroup) {
+        TopicPartition partition = failure.partition();
+        String resume = inGroup
+                ? "tidemark group seek GROUP --topic " + partition.topic() + "/" + partition.partition() + " --to "
+                : "tidemark consume " + partition.topic() + " -p " + partition.partition() + " -o ";
+        return new CommandFailure(
+                ExitCode.FAILED,
+                String.valueOf(failure.getMessage()),
+                "after a restore of ZooKeeper, start all brokers and try again; otherwise " + resume
+                        + failure.firstDivergingOffset() + " continues with the records that replace the lost ones");
+    }
+
+    /** The failure of a consumer that cannot decode a batch. */
+    static CommandFailure of(InvalidBatchException failure) {
+        return new CommandFailure(
+                ExitCode.FAILED,
+                String.valueOf(failure.getMessage()),
+                "check the leader's segments with tidemark log verify");
     }
 
     private static int exitCode(ErrorCode error) {

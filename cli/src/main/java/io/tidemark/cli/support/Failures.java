@@ -1,6 +1,8 @@
 package io.tidemark.cli.support;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.consumer.LogTruncatedException;
+import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -30,6 +32,12 @@ public final class Failures {
         }
         if (failure instanceof TidemarkException known) {
             return Explanation.of(known);
+        }
+        if (failure instanceof LogTruncatedException truncated) {
+            return Explanation.of(truncated, false);
+        }
+        if (failure instanceof InvalidBatchException invalid) {
+            return Explanation.of(invalid);
         }
         if (failure instanceof UncheckedIOException) {
             return new CommandFailure(ExitCode.FAILED, String.valueOf(failure.getMessage()));

@@ -370,7 +370,8 @@ final class FetchBuffer {
         try {
             return drain(chunk, target, budget, endOffset);
         } catch (InvalidBatchException e) {
-            chunk.broken = e;
+            // The application has to seek in this partition, and poll has no other way to name it.
+            chunk.broken = new InvalidBatchException(e.getMessage() + " (partition " + chunk.partition + ")", e);
             return true;
         }
     }

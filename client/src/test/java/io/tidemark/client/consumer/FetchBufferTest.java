@@ -218,7 +218,7 @@ final class FetchBufferTest {
         // then
         assertThatThrownBy(() -> buffer.poll(100))
                 .isInstanceOf(InvalidBatchException.class)
-                .hasMessageContaining("CRC");
+                .hasMessageContainingAll("CRC", "partition " + FIRST);
     }
 
     /** It is out of range, which only the leader can say. */

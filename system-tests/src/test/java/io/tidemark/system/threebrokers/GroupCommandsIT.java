@@ -13,6 +13,7 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.GroupConfig;
 import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
 import io.tidemark.client.queue.QueueConfig;
 import io.tidemark.client.queue.QueueConsumer;
@@ -341,6 +342,39 @@ final class GroupCommandsIT extends CommandsIT {
                 process.destroy();
             }
         }
+    }
+
+    @Test
+    void shouldNameTheSeekThatContinuesAfterATruncation() throws Exception {
+        // given a group that has read four records of an epoch that now ends after three
+        brokers.createTopic("cut", 1, Map.of());
+        TopicPartition partition = new TopicPartition("cut", 0);
+        write("cut", 0, 3);
+        Metadata.Topic topic = brokers.describe("cut").topics().get("cut");
+        Metadata.Partition before = topic.partitions().get(0);
+        brokers.transfer(partition, before.leader() % 3 + 1);
+        write("cut", 0, 2);
+        CommittedOffset lost = CommittedOffset.of(topic.topicId(), 4, before.leaderEpoch());
+        admin.groups()
+                .alterOffsets("ahead", new TreeMap<>(Map.of(partition, lost)))
+                .join();
+
+        // when
+        Path err = files.resolve("err");
+        Process process = consume("cut -g ahead -e").redirectError(err.toFile()).start();
+        try {
+            assertThat(process.onExit()).succeedsWithin(ThreeBrokersIT.PATIENCE).returns(1, Process::exitValue);
+        } finally {
+            process.destroy();
+        }
+
+        // then
+        assertThat(err)
+                .content()
+                .contains("was truncated to offset 3", "tidemark group seek GROUP --topic cut/0 --to 3 ")
+                .doesNotContain("Exception");
+        ok("group seek ahead --topic cut/0 --to 3 -y");
+        assertThat(finish(consume("cut -g ahead -e -f %o\\n").start())).containsExactly("3", "4");
     }
 
     @ParameterizedTest
