@@ -288,7 +288,8 @@ final class MirrorReverse implements Callable<Integer> {
         if (!plan.left().isEmpty()) {
             out.remark("not taken over by the other cluster, and left as they are: " + LinkTopics.some(plan.left()));
         }
-        out.remark("to move back: tidemark mirror status " + name + " --wait 1h, then tidemark mirror promote " + name);
+        out.remark("keep the link for a standby; to move the clients here instead: tidemark mirror status " + name
+                + " --wait 1h, then tidemark mirror promote " + name);
         return ExitCode.OK;
     }
 }
