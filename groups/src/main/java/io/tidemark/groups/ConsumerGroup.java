@@ -322,7 +322,10 @@ final class ConsumerGroup extends Group {
         ConsumerHead head = head();
         SortedMap<TopicId, Integer> counts = shard.topics.partitionCounts(topicsOf(members.values()));
         long hash = hash(counts);
-        int epoch = isChanged || hash != head.topicsHash() ? head.epoch() + 1 : head.epoch();
+        boolean isOutdated = isChanged
+                || hash != head.topicsHash()
+                || (head.epoch() == head.targetEpoch() && !targetsAddUp(members.values(), counts));
+        int epoch = isOutdated ? head.epoch() + 1 : head.epoch();
         if (epoch == head.targetEpoch()) {
             return head;
         }
@@ -344,6 +347,15 @@ final class ConsumerGroup extends Group {
         members.replaceAll((id, member) ->
                 member.with(PartitionId.flatten(Objects.requireNonNull(targets.get(id))), member.ownership()));
         return new ConsumerHead(epoch, epoch, assignor.name(), hash, GroupRecord.NOT_EMPTY);
+    }
+
+    /**
+     * Whether the targets have as many partitions as the subscribed topics. Once a compacted log has lost its end, a replica can lack a
+     * member of the head's epoch altogether, or have one that the head does not count.
+     */
+    private static boolean targetsAddUp(Collection<ConsumerMember> members, SortedMap<TopicId, Integer> counts) {
+        return members.stream().mapToLong(member -> member.target().size()).sum()
+                == counts.values().stream().mapToLong(Integer::longValue).sum();
     }
 
     /** The ids of the named topics. A shared list is looked up only once. */

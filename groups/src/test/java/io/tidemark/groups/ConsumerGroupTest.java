@@ -339,6 +339,39 @@ final class ConsumerGroupTest {
         assertThat(shard.log).isEmpty();
     }
 
+    /** Compaction has removed B's records in favor of a later one, and that was lost with the log's end. */
+    @Test
+    void shouldReassignThePartitionsOfAMemberThatTheLogLacks() {
+        startRevocation();
+        beat(A, 1, orders(0, 2));
+        beat(B, 2, null);
+        shard.log.remove(RecordKey.member(GROUP, B.memberId()));
+        shard.failOver();
+
+        assertThat(beat(A, 2, null)).isEqualTo(assigned(A, 3, orders(0, 1, 2, 3)));
+        shard.failOver();
+        assertThat(beat(A, 3, orders(0, 1, 2, 3))).isEqualTo(assigned(A, 3, orders(0, 1, 2, 3)));
+    }
+
+    /** The first leader after that loss lacked B. The next has B's older record. */
+    @Test
+    void shouldEndTheSharedOwnershipOfAMemberThatReturnsWithAnotherLog() {
+        startRevocation();
+        beat(A, 1, orders(0, 2));
+        beat(B, 2, null);
+        RecordKey key = RecordKey.member(GROUP, B.memberId());
+        GroupRecord.Value older = shard.log.remove(key);
+        shard.failOver();
+        beat(A, 2, null);
+        beat(A, 3, orders(0, 1, 2, 3));
+        shard.log.put(key, older);
+        shard.failOver();
+
+        assertThat(beat(A, 3, null)).isEqualTo(assigned(A, 3, orders(0, 2)));
+        assertThat(beat(A, 3, orders(0, 2))).isEqualTo(assigned(A, 4, orders(0, 2)));
+        assertThat(beat(B, 2, orders(1, 3))).isEqualTo(assigned(B, 4, orders(1, 3)));
+    }
+
     private Response numbered(long sequence, int epoch, SortedSet<PartitionId> owned) {
         SortedSet<String> topics = new TreeSet<>(List.of("orders"));
         return shard.send(t -> new ConsumerHeartbeat(
