@@ -45,6 +45,12 @@ public final class OffsetsLog {
     /** The groups that have lost records, until a coordinator has loaded what is left. */
     private final SortedSet<String> reached = new TreeSet<>();
 
+    /** The keys of lost records, until they are written again. One replica's cleaner may have removed their older records. */
+    private final SortedSet<RecordKey> lostKeys = new TreeSet<>();
+
+    /** The last epoch whose leader's log was searched for those. */
+    private int searchedEpoch = -1;
+
     private int lastEpoch;
     private Set<Integer> replicas = new TreeSet<>();
 
@@ -75,15 +81,44 @@ public final class OffsetsLog {
         for (ReplicaMirror mirror : checks.mirrors().of(partition)) {
             PartitionView view = mirror.view();
             if (view != null && view.role() == PartitionView.Role.LEADER) {
+                findOlderRecords(mirror.brokerId(), view.leaderEpoch());
                 compare(mirror.brokerId(), new Compared(view.leaderEpoch(), mirror.logEnd()));
             }
         }
     }
 
     private void onLoss(Lineage.Loss loss) {
-        loss.lost().stream()
+        List<RecordKey> keys = loss.lost().stream()
                 .flatMap(batch -> decode(batch).stream())
-                .forEach(record -> reached.add(record.key().group()));
+                .map(GroupRecord::key)
+                .toList();
+        lostKeys.addAll(keys);
+        suspendGroupsOf(keys);
+    }
+
+    /** Leaders can differ in whether they have an older record of a lost key. Its group then goes on from the new leader's log. */
+    private void findOlderRecords(int brokerId, int leaderEpoch) {
+        List<BatchMark> onDisk = lostKeys.isEmpty() || leaderEpoch <= searchedEpoch
+                ? null
+                : cluster.checks().reread(partition, brokerId);
+        if (onDisk == null) {
+            return;
+        }
+        searchedEpoch = leaderEpoch;
+        SortedMap<RecordKey, Value> values = new TreeMap<>();
+        onDisk.stream()
+                .filter(batch -> batch.baseOffset() < cluster.checks().committedEnd(partition))
+                .forEach(batch -> replay(batch, values));
+        List<RecordKey> differing = lostKeys.stream()
+                .filter(key -> !reached.contains(key.group()) && values.containsKey(key) != committed.containsKey(key))
+                .toList();
+        if (!differing.isEmpty()) {
+            suspendGroupsOf(differing);
+        }
+    }
+
+    private void suspendGroupsOf(List<RecordKey> keys) {
+        keys.forEach(key -> reached.add(key.group()));
         for (SimGroup group : groups) {
             if (cluster.checks().excuses().useIf(Excuse.LOST_GROUP_RECORDS, reached.contains(group.name))) {
                 group.checks.suspend();
@@ -94,6 +129,7 @@ public final class OffsetsLog {
     private void onCommitted(BatchMark batch) {
         lastEpoch = batch.epoch();
         List<GroupRecord> records = replay(batch, committed);
+        records.forEach(record -> lostKeys.remove(record.key()));
         for (SimGroup group : groups) {
             List<GroupRecord> own = records.stream()
                     .filter(record -> record.key().group().equals(group.name))
