@@ -113,10 +113,12 @@ final class MoveSteps {
             return new Next(Action.COMPLETE, "", move.to());
         }
         if (mark == Mark.CANCELLING) {
+            boolean isOnlyEligible = state.hasLeader() && move.adding().stream().noneMatch(state::inIsr);
             return new Next(
                     Action.COPY,
                     "acknowledged records depend on the new replicas until " + state.effectiveMinIsr()
-                            + " of the origin " + move.from() + " are in sync");
+                            + " of the origin " + move.from() + " are in sync"
+                            + (isOnlyEligible ? remedyBelowMinIsr(state) : ""));
         }
         return new Next(Action.COPY, obstacle(state, move.to()));
     }

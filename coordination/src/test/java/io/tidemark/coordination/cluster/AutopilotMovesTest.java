@@ -78,6 +78,23 @@ final class AutopilotMovesTest {
         assertThat(other.moves.partition(0).replicas()).isEqualTo(ids("124"));
     }
 
+    @Test
+    void shouldNameARemedyThatEndsAMoveToALostEligibleReplica() {
+        AutopilotFixture other = new AutopilotFixture(3);
+        other.start(Duty.DISK, "124");
+        other.lose(2);
+        other.moves.inSync(0, ids("134"));
+        other.lose(4);
+        other.order(1, new AutopilotOrder.Cancel("r", List.of(ClusterFixture.PARTITION)));
+        assertThat(other.moves.steps()).containsExactly(Step.BLOCKED);
+        assertThat(other.moves.status().moves().get(0).reason()).contains("min.insync.replicas to 2 ");
+
+        other.moves.ask(
+                new ClusterEvent.TopicConfigsRequested(TOKEN, "t", new TreeMap<>(Map.of("min.insync.replicas", "2"))));
+
+        assertThat(other.moves.partition(0).replicas()).isEqualTo(ids("123"));
+    }
+
     // A4. Fails if: BestReplicas ignores racks.
     @ParameterizedTest
     @CsvSource({"r1, 1234, 123", "r3, 124, 124", "r4, 124, 124"})
