@@ -27,12 +27,28 @@ record DueRepairs(
 
     /** In words; empty if none is due. */
     Optional<String> first() {
-        return firstOf(this::hasSoundSource);
+        return firstOf(state -> hasSoundSource(state) && !needsLostReceiver(state));
     }
 
     /** Whether one would be due, but for flipped bits in all copies that are in sync. */
     boolean isAnyWithoutSource() {
         return firstOf(state -> !hasSoundSource(state)).isPresent();
+    }
+
+    /** Whether a move would have to end, but may not drop its lost new replica. */
+    boolean isAnyWithEligibleReceiver() {
+        return firstOf(this::needsLostReceiver).isPresent();
+    }
+
+    /** Too few old replicas are left for min ISR, so acknowledged records may rest on the new one that was in sync (I21). */
+    private boolean needsLostReceiver(PartitionState state) {
+        List<Integer> adding = state.movement().adding();
+        long left = state.replicas().stream()
+                .filter(id -> !adding.contains(id) && !cluster.machine(id).isAway())
+                .count();
+        return left < state.effectiveMinIsr()
+                && state.eligible().stream()
+                        .anyMatch(member -> adding.contains(member.brokerId()) && isGone(member.brokerId()));
     }
 
     private Optional<String> firstOf(Predicate<PartitionState> isWanted) {

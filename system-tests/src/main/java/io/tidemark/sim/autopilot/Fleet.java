@@ -121,6 +121,9 @@ public final class Fleet {
         if (checks.dueRepairs().isAnyWithoutSource()) {
             cluster.checks().excuses().use(Excuse.NO_SOUND_SOURCE);
         }
+        if (checks.dueRepairs().isAnyWithEligibleReceiver()) {
+            cluster.checks().excuses().use(Excuse.ELIGIBLE_RECEIVER);
+        }
         set(Mode.ADVISE);
         cluster.hosts().values().forEach(this::bringBack);
     }

@@ -79,6 +79,27 @@ final class FleetChecksTest {
         assertThat(result.counts().judged().excuses()).containsKey(Excuse.NO_SOUND_SOURCE);
     }
 
+    // Fails if: DueRepairs requires the end of a move that may not drop its lost new replica, or Fleet does not count
+    // it
+    @Test
+    void shouldCountAMoveWhoseLostReceiverIsEligible() {
+        RunResult result = WrittenPlans.run(128010770, """
+                brokers 5 min.insync.replicas 2 session 827ms lag 200ms
+                autopilot on gone 1000ms settle 500ms throttle 6127
+                fleet spares 1 disk 200000 cargo on 2 3 bytes 4708 rate 0 cargo on 1 4 bytes 7892 rate 0
+                client 100 acks all idempotence on partition 0 rate 27
+                client 101 acks all idempotence on partition 1 rate 7
+                length 2395ms
+                at 64ms lose 2
+                at 152ms add 5
+                at 235ms fill-disk 3 percent 86
+                at 1600ms lose 5
+                """);
+
+        assertThat(result.violated()).isEmpty();
+        assertThat(result.counts().judged().excuses()).containsKey(Excuse.ELIGIBLE_RECEIVER);
+    }
+
     // Fails if: TxnWorkload turns the fsyncs of transactions off although machines are lost
     @Test
     void shouldKeepTransactionsWhenAllMachinesAreLost() {
