@@ -40,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of the leader: fencing, elections that lose records, followers that restart from the tier, and purges. */
 final class FailoverTest {
@@ -336,6 +338,28 @@ final class FailoverTest {
         two.failing = call -> false;
         two.tiers.sweepPurged();
         rig.pass(TierRig.TICK);
+        assertThat(rig.bucket.list("", "", Integer.MAX_VALUE).join()).isEqualTo(tidy);
+    }
+
+    /** After 49 other tiers, the late keys are the last of a listing. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 49})
+    void shouldSweepWhatAnEarlierPurgePutsLate(int others) {
+        for (int partition = 0; partition < others; partition++) {
+            var unused = two.tiers.purge(new TierKeys(new TopicId(0, 1), partition), 1);
+        }
+        TierKeys keys = new TierKeys(new TopicId(0, 2), 0);
+        var unused = two.tiers.purge(keys, 2);
+        rig.pass(TierRig.TICK);
+        List<String> tidy = rig.bucket.list("", "", Integer.MAX_VALUE).join();
+        for (MetaName late :
+                List.of(MetaName.claim(Writer.purging(1)), Manifest.tombstone(1).name())) {
+            rig.bucket.put(keys.of(late), Content.of(ByteBuffer.allocate(1))).join();
+        }
+
+        two.tiers.sweepPurged();
+        rig.pass(TierRig.TICK);
+
         assertThat(rig.bucket.list("", "", Integer.MAX_VALUE).join()).isEqualTo(tidy);
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.tiering.store.ObjectStore;
 import io.tidemark.tiering.store.StoreException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,21 +76,32 @@ public final class Purges {
 
     /** Sweeps the first partition that has more than a purge leaves, and moves the cursor past it. */
     private CompletableFuture<Void> sweepFirstOf(List<String> listed) {
+        String previous = cursor;
         for (String key : listed) {
             TierKeys keys = TierKeys.holding(key).orElse(null);
-            if (keys != null && !isLeftByPurge(keys, key)) {
+            if (keys != null && !isLeftByPurge(keys, key, previous)) {
                 cursor = keys.afterAll();
                 return new TierObjects(store, keys).metaNames().thenCompose(names -> purgeIfPurged(keys, names));
             }
+            previous = key;
         }
         cursor = listed.size() < KEYS_PER_LIST ? "" : listed.get(KEYS_PER_LIST - 1);
         return CompletableFuture.completedFuture(null);
     }
 
-    private static boolean isLeftByPurge(TierKeys keys, String key) {
+    /** A purge leaves the keys of one writer. Those of an earlier purge were put late, and are listed beside them. */
+    private static boolean isLeftByPurge(TierKeys keys, String key, String previous) {
+        return writerOf(keys, key)
+                .filter(Writer::isPurging)
+                .filter(writer -> writer.equals(writerOf(keys, previous).orElse(writer)))
+                .isPresent();
+    }
+
+    /** Empty unless the key is a claim or a manifest of that partition. */
+    private static Optional<Writer> writerOf(TierKeys keys, String key) {
         return key.startsWith(keys.metaPrefix())
-                && keys.metaNames(List.of(key)).stream()
-                        .anyMatch(name -> name.writer().isPurging());
+                ? keys.metaNames(List.of(key)).stream().map(MetaName::writer).findFirst()
+                : Optional.empty();
     }
 
     private CompletableFuture<Void> purgeIfPurged(TierKeys keys, List<MetaName> names) {
