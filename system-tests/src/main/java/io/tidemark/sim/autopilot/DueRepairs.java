@@ -40,7 +40,10 @@ record DueRepairs(
         return firstOf(this::needsLostReceiver).isPresent();
     }
 
-    /** Too few old replicas are left for min ISR, so acknowledged records may rest on the new one that was in sync (I21). */
+    /**
+     * Too few old replicas are left for min ISR, so acknowledged records may rest on the new one that was in sync (I21). A partition has
+     * one move at a time, so its other repairs wait too.
+     */
     private boolean needsLostReceiver(PartitionState state) {
         List<Integer> adding = state.movement().adding();
         long left = state.replicas().stream()

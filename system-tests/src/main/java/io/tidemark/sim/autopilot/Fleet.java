@@ -7,6 +7,7 @@ import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.client.Racks;
 import io.tidemark.sim.excuse.Excuse;
+import io.tidemark.sim.excuse.Excuses;
 import io.tidemark.sim.plan.FleetFault;
 import io.tidemark.sim.plan.FleetPlan;
 import io.tidemark.sim.plan.SimFault;
@@ -118,12 +119,9 @@ public final class Fleet {
         MoveRule.A7.require(
                 poll(() -> checks.dueRepairs().first().isEmpty(), REPAIRED_WITHIN),
                 () -> checks.dueRepairs().first().orElseThrow());
-        if (checks.dueRepairs().isAnyWithoutSource()) {
-            cluster.checks().excuses().use(Excuse.NO_SOUND_SOURCE);
-        }
-        if (checks.dueRepairs().isAnyWithEligibleReceiver()) {
-            cluster.checks().excuses().use(Excuse.ELIGIBLE_RECEIVER);
-        }
+        Excuses excuses = cluster.checks().excuses();
+        excuses.useIf(Excuse.NO_SOUND_SOURCE, checks.dueRepairs().isAnyWithoutSource());
+        excuses.useIf(Excuse.ELIGIBLE_RECEIVER, checks.dueRepairs().isAnyWithEligibleReceiver());
         set(Mode.ADVISE);
         cluster.hosts().values().forEach(this::bringBack);
     }
