@@ -350,12 +350,14 @@ final class ConsumerGroup extends Group {
     }
 
     /**
-     * Whether the targets have as many partitions as the subscribed topics. Once a compacted log has lost its end, a replica can lack a
-     * member of the head's epoch altogether, or have one that the head does not count.
+     * Whether each partition of the subscribed topics is in one target. Once a compacted log has lost its end, a replica can lack a
+     * member of the head's epoch altogether, have one that the head does not count, or both.
      */
     private static boolean targetsAddUp(Collection<ConsumerMember> members, SortedMap<TopicId, Integer> counts) {
-        return members.stream().mapToLong(member -> member.target().size()).sum()
-                == counts.values().stream().mapToLong(Integer::longValue).sum();
+        long partitions = counts.values().stream().mapToLong(Integer::longValue).sum();
+        List<PartitionId> targets =
+                members.stream().flatMap(member -> member.target().stream()).toList();
+        return targets.size() == partitions && targets.stream().distinct().count() == partitions;
     }
 
     /** The ids of the named topics. A shared list is looked up only once. */

@@ -372,6 +372,24 @@ final class ConsumerGroupTest {
         assertThat(beat(B, 2, orders(1, 3))).isEqualTo(assigned(B, 4, orders(1, 3)));
     }
 
+    /** The log lacks B, and has an earlier member in its place, whose target is as large but the same as A's. */
+    @Test
+    void shouldReassignWhenAMissingAndAnExtraMemberHaveTargetsOfOneSize() {
+        startRevocation();
+        beat(A, 1, orders(0, 2));
+        beat(B, 2, null);
+        shard.log.remove(RecordKey.member(GROUP, B.memberId()));
+        shard.log.put(RecordKey.member(GROUP, "earlier"), shard.log.get(RecordKey.member(GROUP, A.memberId())));
+        shard.failOver();
+
+        beat(A, 2, null);
+
+        assertThat(shard.log.values())
+                .filteredOn(GroupRecord.ConsumerMember.class::isInstance)
+                .flatMap(member -> ((GroupRecord.ConsumerMember) member).target())
+                .containsExactlyInAnyOrderElementsOf(orders(0, 1, 2, 3));
+    }
+
     private Response numbered(long sequence, int epoch, SortedSet<PartitionId> owned) {
         SortedSet<String> topics = new TreeSet<>(List.of("orders"));
         return shard.send(t -> new ConsumerHeartbeat(
