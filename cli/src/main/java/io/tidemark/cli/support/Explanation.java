@@ -66,9 +66,7 @@ public final class Explanation {
     /** The failure of a consumer that cannot decode a batch. */
     static CommandFailure of(InvalidBatchException failure) {
         return new CommandFailure(
-                ExitCode.FAILED,
-                String.valueOf(failure.getMessage()),
-                "check the leader's segments with tidemark log verify");
+                ExitCode.FAILED, String.valueOf(failure.getMessage()), next(ErrorCode.CORRUPT_MESSAGE));
     }
 
     private static int exitCode(ErrorCode error) {

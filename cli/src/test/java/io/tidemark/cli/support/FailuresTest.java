@@ -22,9 +22,9 @@ final class FailuresTest {
 
     @Test
     void shouldNameTheCheckOfACorruptBatch() {
-        assertThat(report(new InvalidBatchException("CRC mismatch")).lines())
-                .containsExactly(
-                        "consume: CRC mismatch", "  next: check the leader's segments with tidemark log verify");
+        assertThat(report(new InvalidBatchException("CRC mismatch")))
+                .startsWith("consume: CRC mismatch\n  next: ")
+                .contains("check the segment with tidemark log verify", "tidemark error CORRUPT_MESSAGE");
     }
 
     private static String report(Exception failure) {

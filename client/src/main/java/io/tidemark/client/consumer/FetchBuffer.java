@@ -269,11 +269,15 @@ final class FetchBuffer {
         }
         long end = state.fetchOffset;
         int epoch = state.lastEpoch;
-        for (RecordBatch batch : RecordBatches.of(fetched.batches())) {
-            if (batch.nextOffset() > end) {
-                end = batch.nextOffset();
-                epoch = batch.partitionLeaderEpoch();
+        try {
+            for (RecordBatch batch : RecordBatches.of(fetched.batches())) {
+                if (batch.nextOffset() > end) {
+                    end = batch.nextOffset();
+                    epoch = batch.partitionLeaderEpoch();
+                }
             }
+        } catch (InvalidBatchException e) {
+            throw naming(partition, e);
         }
         if (end > state.fetchOffset) {
             Chunk chunk = new Chunk(partition, state, fetched, end);
@@ -370,10 +374,14 @@ final class FetchBuffer {
         try {
             return drain(chunk, target, budget, endOffset);
         } catch (InvalidBatchException e) {
-            // The application has to seek in this partition, and poll has no other way to name it.
-            chunk.broken = new InvalidBatchException(e.getMessage() + " (partition " + chunk.partition + ")", e);
+            chunk.broken = naming(chunk.partition, e);
             return true;
         }
+    }
+
+    /** The application has to seek in the partition of a corrupt batch, and poll has no other way to name it. */
+    private static InvalidBatchException naming(TopicPartition partition, InvalidBatchException failure) {
+        return new InvalidBatchException(failure.getMessage() + " (partition " + partition + ")", failure);
     }
 
     /** Whether the chunk has more. */

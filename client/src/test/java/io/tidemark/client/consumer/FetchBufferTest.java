@@ -183,7 +183,8 @@ final class FetchBufferTest {
 
         // when
         assertThatThrownBy(() -> buffer.fetched(FIRST, version(FIRST), answer(together(batch(0, 2, 1), malformed))))
-                .isInstanceOf(InvalidBatchException.class);
+                .isInstanceOf(InvalidBatchException.class)
+                .hasMessageContaining("partition " + FIRST);
 
         // then nothing before the bad batch is skipped either
         FetchBuffer.Position next = buffer.wanted().get(FIRST);

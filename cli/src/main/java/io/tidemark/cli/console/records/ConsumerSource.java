@@ -145,7 +145,6 @@ final class ConsumerSource implements Source {
                 .filter(part -> part.partition() == partition
                         || (leader != null && leader.equals(leaders.get(part.partition()))))
                 .toList();
-        String where = ofLeader.size() == 1 ? "partition " + partition : "a partition of broker " + leader;
         turn.acquireUninterruptibly();
         try {
             Turn reading = new Turn(ofLeader);
@@ -156,8 +155,9 @@ final class ConsumerSource implements Source {
         } catch (TidemarkException e) {
             throw explain(e);
         } catch (InvalidBatchException | LogTruncatedException e) {
-            throw new CommandFailure(ExitCode.FAILED, cannotRead() + ": " + where + ": " + e.getMessage());
+            throw new CommandFailure(ExitCode.FAILED, cannotRead() + ": " + e.getMessage());
         } catch (OutOfMemoryError e) {
+            String where = ofLeader.size() == 1 ? "partition " + partition : "a partition of broker " + leader;
             throw new CommandFailure(
                     ExitCode.FAILED,
                     cannotRead() + ": a batch of " + where + " does not fit into the console's heap",
