@@ -301,7 +301,8 @@ final class MirrorCommandsIT extends CommandsIT {
         commit(admin, "e-group", "e-second", 0);
         commit(sourceAdmin, "e-group", "e-second", 1);
 
-        ok("mirror reverse twice e-second --yes --save-dir " + directory);
+        assertThat(ok("mirror reverse twice e-second --yes --save-dir " + directory))
+                .contains("keep the link for a standby", "tidemark mirror promote twice");
 
         patiently()
                 .untilAsserted(() -> assertThat(
