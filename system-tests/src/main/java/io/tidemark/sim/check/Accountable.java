@@ -6,19 +6,18 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.excuse.Excuses;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,36 +41,23 @@ import java.util.stream.Stream;
  * With intact disks a restore excuses a batch in one case, which docs/recovery.md states: {@link #ledUnaware}.
  */
 final class Accountable {
-    private static final int MOST_BROKERS = 63;
-
     private final Cleanup cleanup;
     private final Taken taken;
-    private final NavigableMap<Long, Entry> current = new TreeMap<>();
-    private final List<Entry> inOrder = new ArrayList<>();
+    private final OwedRecords records;
+    private final NavigableMap<Long, CommittedBatch> current = new TreeMap<>();
+    private final List<CommittedBatch> inOrder = new ArrayList<>();
     private final List<BatchMark> replaced = new ArrayList<>();
-    private final Set<RecordMark> overruled = new LinkedHashSet<>();
     private final List<PartitionState> states = new ArrayList<>();
 
-    /** Those of unaware leaders that a further restore has taken back. */
-    private final List<PartitionState> forgottenStates = new ArrayList<>();
-    /** Empty unless tombstones are removed within the run. */
-    private final Tombstones tombstones = new Tombstones();
-
-    private boolean forgetsDeletions;
+    private UnawareLeaders unaware = new UnawareLeaders();
     private int excusedBatches;
     private boolean recordIsStale;
     private int unawareEpoch = -1;
-
-    /** The first epoch in which a broker has led unaware since the last election among all brokers. */
-    private int firstUnawareEpoch = Integer.MAX_VALUE;
-
-    private boolean hasCommittedUnaware;
     private int reinstated;
     private int uncleanEpoch = -1;
     private Excuses excuses = new Excuses();
     private int tierEpoch = -1;
     private final List<Truncation> truncations = new ArrayList<>();
-    private Predicate<RecordMark> isCompactedElsewhere = record -> false;
 
     /** An operator has truncated a mirror at that offset, in that leader epoch. */
     private record Truncation(int leaderEpoch, long offset) {}
@@ -82,47 +68,14 @@ final class Accountable {
         boolean isTaken(int brokerId, BatchMark batch, int leaderEpoch);
     }
 
-    private static final class Entry {
-        private final BatchMark batch;
-        private final int committedInEpoch;
-        private final int committedBy;
-        private final boolean isCopied;
-        private long members;
-        private long withoutCopy;
-        private boolean excused;
-        private boolean isGivenUp;
-
-        /** Who answered for it when an unaware leader excused it. */
-        private long heldMeanwhile;
-
-        /** It is owed again, but readers have seen the partition without it. */
-        private boolean wasWithheld;
-
-        private Entry(BatchMark batch, PartitionState confirmed, long members) {
-            this.batch = batch;
-            this.committedInEpoch = confirmed.leaderEpoch();
-            this.committedBy = confirmed.leader();
-            this.isCopied = confirmed.mirror().isMirror()
-                    || batch.epoch() < confirmed.mirror().firstOwnEpoch();
-            this.members = members;
-        }
-
-        private boolean mayBeUnseen() {
-            return excused || isGivenUp || wasWithheld;
-        }
-
-        /** A batch that was compacted before it was copied may have no record that contradicts what is written in its place. */
-        private boolean isLostFor(BatchMark other) {
-            boolean isOtherBatch = batch.records().isEmpty() || !other.records().isEmpty();
-            // A marker has no record either.
-            boolean hidesChange = (isCopied && isOtherBatch) || other.transaction() != null;
-            return excused && hidesChange && batch.epoch() != other.epoch();
-        }
-    }
-
     Accountable(Cleanup cleanup, Taken taken) {
         this.cleanup = cleanup;
         this.taken = taken;
+        this.records = new OwedRecords(cleanup, this);
+    }
+
+    OwedRecords records() {
+        return records;
     }
 
     /**
@@ -142,16 +95,16 @@ final class Accountable {
             // The replica has yet to learn that an operator gave the batch up, or truncates only with its next role.
             return Optional.empty();
         }
-        List<Entry> there = overlapping(batch);
+        List<CommittedBatch> there = overlapping(batch);
         if (there.stream().anyMatch(entry -> agree(entry.batch, batch) && !entry.isLostFor(batch))) {
             return Optional.empty();
         }
-        Optional<Entry> standing =
+        Optional<CommittedBatch> standing =
                 there.stream().filter(entry -> !entry.excused).findFirst();
         if (standing.isPresent()) {
             return wasReplaced(batch) ? Optional.empty() : standing.map(entry -> entry.batch);
         }
-        for (Entry excused : there) {
+        for (CommittedBatch excused : there) {
             current.remove(excused.batch.baseOffset());
             replaced.add(excused.batch);
         }
@@ -175,24 +128,8 @@ final class Accountable {
         return !truncations.isEmpty();
     }
 
-    /** Which copied records their source has compacted away: two replicas may have copied a batch before and after that. */
-    void compactedElsewhere(Predicate<RecordMark> isCompacted) {
-        isCompactedElsewhere = isCompacted;
-    }
-
     void countIn(Excuses ofRun) {
         excuses = ofRun;
-    }
-
-    void forgetsDeletions(boolean forgets) {
-        forgetsDeletions = forgets;
-    }
-
-    /** The batch without its tombstones, and without the values that a tombstone has deleted, as far as those lie below the offset. */
-    BatchMark undeleted(BatchMark batch, long endOffset) {
-        List<RecordMark> left = new ArrayList<>(batch.records());
-        left.removeIf(record -> tombstones.isDeleted(record, endOffset));
-        return withRecords(batch, left);
     }
 
     /** Whether any batch is neither excused nor given up. */
@@ -212,7 +149,7 @@ final class Accountable {
         }
         if (!states.isEmpty()) {
             PartitionState before = states.get(states.size() - 1);
-            for (Entry entry : current.values()) {
+            for (CommittedBatch entry : current.values()) {
                 move(entry, before, state);
                 settle(entry, Excuse.LOST_COPIES);
             }
@@ -238,12 +175,12 @@ final class Accountable {
     void ledUnaware(PartitionState state, BiPredicate<Integer, BatchMark> holds) {
         List<Member> members =
                 Stream.concat(state.isr().stream(), state.eligible().stream()).toList();
-        for (Entry entry : current.values()) {
+        for (CommittedBatch entry : current.values()) {
             boolean isHeld = members.stream().allMatch(member -> holds.test(member.brokerId(), entry.batch));
             if (!isHeld && !entry.excused && !entry.isCopied) {
-                entry.heldMeanwhile = entry.members & ~entry.withoutCopy;
+                entry.heldMeanwhile = entry.holders();
             }
-            entry.members = isHeld ? ids(members) : 0;
+            entry.members = isHeld ? BrokerBits.of(members) : 0;
             if (!isHeld) {
                 unawareEpoch = state.leaderEpoch();
             }
@@ -251,10 +188,7 @@ final class Accountable {
             settle(entry, Excuse.UNDETECTED_RESTORE);
         }
         recordIsStale = false;
-        if (firstUnawareEpoch != Integer.MAX_VALUE) {
-            forgottenStates.addAll(states);
-        }
-        firstUnawareEpoch = Math.min(firstUnawareEpoch, state.leaderEpoch());
+        unaware.led(state.leaderEpoch(), states);
         states.clear();
         states.add(state);
     }
@@ -273,12 +207,11 @@ final class Accountable {
             Predicate<PartitionState> mayWrite) {
         long replicas = 0;
         for (int id : state.replicas()) {
-            replicas |= bit(id);
+            replicas |= BrokerBits.of(id);
         }
-        boolean tookWrite = (hasCommittedUnaware || latestEpoch >= firstUnawareEpoch)
-                && Stream.concat(forgottenStates.stream(), states.stream()).anyMatch(mayWrite);
-        for (Entry entry : current.values()) {
-            if (!tookWrite && isHeldBy(entry.heldMeanwhile, entry.batch, holds)) {
+        boolean tookWrite = unaware.tookWrite(latestEpoch, states, mayWrite);
+        for (CommittedBatch entry : current.values()) {
+            if (!tookWrite && BrokerBits.filter(entry.heldMeanwhile, id -> holds.test(id, entry.batch)) != 0) {
                 entry.excused = false;
                 entry.wasWithheld = true;
                 reinstated++;
@@ -286,34 +219,26 @@ final class Accountable {
             entry.heldMeanwhile = 0;
         }
         // Only now, since a batch that is owed again must not explain the loss of an earlier one.
-        for (Entry entry : current.values()) {
+        for (CommittedBatch entry : current.values()) {
             Optional<Excuse> lost = holds.test(state.leader(), entry.batch)
                     ? Optional.empty()
                     : whyCommitIsUnproven(entry, latestEpoch, wasWiped);
-            entry.members = lost.isPresent() ? 0 : (entry.members & replicas) | ids(state.isr());
-            entry.withoutCopy &= ~ids(state.isr());
+            entry.members = lost.isPresent() ? 0 : (entry.members & replicas) | BrokerBits.of(state.isr());
+            entry.withoutCopy &= ~BrokerBits.of(state.isr());
             settle(entry, lost.orElse(Excuse.LOST_COPIES));
         }
-        firstUnawareEpoch = Integer.MAX_VALUE;
-        hasCommittedUnaware = false;
-        forgottenStates.clear();
+        unaware = new UnawareLeaders();
         recordIsStale = false;
         recorded(state);
         // An adoption counts partition epochs from the start, so forgotten states would seem to follow it.
         states.removeIf(earlier -> earlier.partitionEpoch() > state.partitionEpoch());
     }
 
-    private static boolean isHeldBy(long brokers, BatchMark batch, BiPredicate<Integer, BatchMark> holds) {
-        return brokers != 0
-                && IntStream.rangeClosed(0, MOST_BROKERS)
-                        .anyMatch(id -> (brokers & bit(id)) != 0 && holds.test(id, batch));
-    }
-
     /**
      * If a batch's leader left no batch of its own and a leader in between did, only its record shows the commit. That record goes with
      * its disk, and does not count against batches that were committed too before their loss was excused.
      */
-    private Optional<Excuse> whyCommitIsUnproven(Entry entry, int latestEpoch, IntPredicate wasWiped) {
+    private Optional<Excuse> whyCommitIsUnproven(CommittedBatch entry, int latestEpoch, IntPredicate wasWiped) {
         if (entry.isCopied || latestEpoch <= entry.batch.epoch() || latestEpoch >= entry.committedInEpoch) {
             return Optional.empty();
         }
@@ -337,8 +262,8 @@ final class Accountable {
     void electedUncleanly(PartitionState state, Predicate<BatchMark> winnerHolds) {
         excuses.use(Excuse.UNCLEAN_ELECTION);
         uncleanEpoch = state.leaderEpoch();
-        for (Entry entry : current.values()) {
-            entry.members = winnerHolds.test(entry.batch) ? bit(state.leader()) : 0;
+        for (CommittedBatch entry : current.values()) {
+            entry.members = winnerHolds.test(entry.batch) ? BrokerBits.of(state.leader()) : 0;
             entry.withoutCopy = 0;
             settle(entry, Excuse.UNCLEAN_ELECTION);
         }
@@ -350,25 +275,6 @@ final class Accountable {
         return leaderEpoch < uncleanEpoch;
     }
 
-    /** The leader of an {@link #isOverruled overruled} epoch shows the batch below its high watermark. */
-    void committedInVain(BatchMark batch) {
-        for (RecordMark record : batch.records()) {
-            if (!isCommitted(record)) {
-                overruled.add(record);
-            }
-        }
-    }
-
-    boolean wasCommittedInVain(RecordMark record) {
-        return overruled.contains(record);
-    }
-
-    private boolean isCommitted(RecordMark record) {
-        return at(record.offset())
-                .filter(batch -> batch.records().contains(record))
-                .isPresent();
-    }
-
     /** Excuses what was committed in place of tiered records from the first epoch on, and what a leader below the second still commits. */
     void tierPrevails(int divergedEpoch, int leaderEpoch, Predicate<BatchMark> isTiered) {
         tierEpoch = leaderEpoch;
@@ -377,15 +283,15 @@ final class Accountable {
                 .forEach(this::dropForTier);
     }
 
-    private void dropForTier(Entry entry) {
+    private void dropForTier(CommittedBatch entry) {
         entry.members = 0;
         settle(entry, Excuse.DIVERGED_TIER);
     }
 
     /** A disaster took what the machine had of those batches. */
     void destroyed(int brokerId, Predicate<BatchMark> isLost) {
-        long bit = bit(brokerId);
-        for (Entry entry : current.values()) {
+        long bit = BrokerBits.of(brokerId);
+        for (CommittedBatch entry : current.values()) {
             if ((entry.members & bit) != 0 && isLost.test(entry.batch)) {
                 entry.withoutCopy |= bit;
                 settle(entry, Excuse.LOST_COPIES);
@@ -418,97 +324,34 @@ final class Accountable {
 
     /** Whether a disaster, or an operator's truncation, excuses whoever lacks it. */
     boolean isExcused(int index) {
-        return inOrder.get(index).excused || inOrder.get(index).isGivenUp;
+        return inOrder.get(index).mayBeLacking();
     }
 
-    /**
-     * The batch without those records that compaction was free to remove for a later one of their key, which a disaster has
-     * taken since: a cleaner cannot be undone.
-     */
-    BatchMark stillOwed(int index) {
-        return notSuperseded(index, later -> later.excused || later.isGivenUp);
-    }
-
-    private BatchMark notSuperseded(int index, Predicate<Entry> isMissing) {
-        BatchMark batch = batch(index);
-        if (cleanup == Cleanup.DELETE) {
-            return batch;
-        }
-        List<RecordMark> owed = new ArrayList<>(batch.records());
-        Stream<RecordMark> excused = inOrder.subList(index + 1, inOrder.size()).stream()
-                .filter(isMissing)
-                .flatMap(later -> later.batch.records().stream());
-        Stream.concat(excused, overruled.stream())
-                .forEach(lost -> owed.removeIf(
-                        record -> record.offset() < lost.offset() && Objects.equals(record.key(), lost.key())));
-        owed.removeIf(isCompactedElsewhere);
-        return withRecords(batch, owed);
-    }
-
-    /** The committed records that a reader may have missed, and those that compaction was free to remove for one of them. */
-    List<RecordMark> notOwed() {
-        List<RecordMark> gone = new ArrayList<>(overruled);
-        gone.removeIf(this::isCommitted);
-        if (excusedBatches > 0 || wasTruncated() || !overruled.isEmpty()) {
-            for (int index = 0; index < size(); index++) {
-                List<RecordMark> owed = inOrder.get(index).mayBeUnseen()
-                        ? List.of()
-                        : notSuperseded(index, Entry::mayBeUnseen).records();
-                batch(index).records().stream()
-                        .filter(record -> !owed.contains(record))
-                        .forEach(gone::add);
-            }
-        }
-        return gone;
-    }
-
-    /** All records that were ever committed, in that order; none unless the partition is compacted. */
-    List<RecordMark> compactableRecords() {
-        return cleanup == Cleanup.DELETE
-                ? List.of()
-                : inOrder.stream()
-                        .flatMap(entry -> entry.batch.records().stream())
-                        .toList();
-    }
-
-    private static BatchMark withRecords(BatchMark batch, List<RecordMark> records) {
-        return new BatchMark(
-                batch.baseOffset(),
-                batch.lastOffset(),
-                batch.epoch(),
-                batch.crc(),
-                records,
-                batch.transaction(),
-                batch.details());
+    /** All that were ever committed, in that order. */
+    List<CommittedBatch> inOrder() {
+        return Collections.unmodifiableList(inOrder);
     }
 
     /** The committed batch at that offset, whether excused or not; empty if nothing was committed there. */
     Optional<BatchMark> at(long offset) {
-        Map.Entry<Long, Entry> before = current.floorEntry(offset);
-        return before == null || before.getValue().batch.lastOffset() < offset
-                ? Optional.empty()
-                : Optional.of(before.getValue().batch);
+        return entryAt(offset).map(entry -> entry.batch);
     }
 
     /** Who answers for the record at that offset and has a copy; empty if it is excused, or not committed. */
     SortedSet<Integer> answerable(long offset) {
-        SortedSet<Integer> ids = new TreeSet<>();
-        Map.Entry<Long, Entry> before = current.floorEntry(offset);
-        if (before == null || before.getValue().batch.lastOffset() < offset || before.getValue().excused) {
-            return ids;
-        }
-        long left = before.getValue().members & ~before.getValue().withoutCopy;
-        for (int id = 0; id <= MOST_BROKERS; id++) {
-            if ((left & bit(id)) != 0) {
-                ids.add(id);
-            }
-        }
-        return ids;
+        long holders = entryAt(offset).filter(entry -> !entry.excused).map(CommittedBatch::holders).orElse(0L);
+        return BrokerBits.ids(holders).boxed().collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Optional<CommittedBatch> entryAt(long offset) {
+        return Optional.ofNullable(current.floorEntry(offset))
+                .map(Map.Entry::getValue)
+                .filter(entry -> entry.batch.lastOffset() >= offset);
     }
 
     /** Whether disasters have excused the record with that value, or a truncation has given it up. */
     boolean isExcused(long offset, String value) {
-        return inOrder.stream().filter(Entry::mayBeUnseen).anyMatch(entry -> entry.batch.holds(offset, value));
+        return inOrder.stream().filter(CommittedBatch::mayBeUnseen).anyMatch(entry -> entry.batch.holds(offset, value));
     }
 
     /** How many batches disasters have excused. */
@@ -517,7 +360,7 @@ final class Accountable {
     }
 
     private void add(BatchMark batch, PartitionState confirmed) {
-        Entry entry = new Entry(batch, confirmed, ids(confirmed.isr()));
+        CommittedBatch entry = new CommittedBatch(batch, confirmed);
         entry.withoutCopy = taken(entry.members, batch, confirmed.leaderEpoch());
         PartitionState before = confirmed;
         for (PartitionState state : states) {
@@ -538,21 +381,19 @@ final class Accountable {
         }
         current.put(batch.baseOffset(), entry);
         inOrder.add(entry);
-        hasCommittedUnaware |= firstUnawareEpoch != Integer.MAX_VALUE;
-        if (forgetsDeletions) {
-            tombstones.addFrom(batch);
-        }
+        unaware.onCommit();
+        records.onCommit(batch);
         settle(entry, Excuse.LOST_COPIES);
     }
 
-    private void move(Entry entry, PartitionState before, PartitionState after) {
-        long isr = ids(after.isr());
+    private void move(CommittedBatch entry, PartitionState before, PartitionState after) {
+        long isr = BrokerBits.of(after.isr());
         boolean forgetsOthers =
                 after.isr().size() >= after.effectiveMinIsr() || after.effectiveMinIsr() < before.effectiveMinIsr();
         entry.members = forgetsOthers ? isr : entry.members | isr;
         if (before.leaderEpoch() == after.leaderEpoch()) {
             // In one leader epoch only proposals add, and who is proposed has shown the leader a copy.
-            long joined = isr & ~ids(before.isr());
+            long joined = isr & ~BrokerBits.of(before.isr());
             entry.withoutCopy &= ~joined;
             entry.withoutCopy |= taken(joined, entry.batch, after.leaderEpoch());
         }
@@ -560,27 +401,21 @@ final class Accountable {
 
     /** Those of {@code brokers} whose copy a disaster took since they showed it in that leader epoch. */
     private long taken(long brokers, BatchMark batch, int leaderEpoch) {
-        long found = 0;
-        for (int id = 0; id <= MOST_BROKERS && brokers >>> id != 0; id++) {
-            if ((brokers & bit(id)) != 0 && taken.isTaken(id, batch, leaderEpoch)) {
-                found |= bit(id);
-            }
-        }
-        return found;
+        return BrokerBits.filter(brokers, id -> taken.isTaken(id, batch, leaderEpoch));
     }
 
-    private void settle(Entry entry, Excuse cause) {
-        if (!entry.excused && (entry.members & ~entry.withoutCopy) == 0) {
+    private void settle(CommittedBatch entry, Excuse cause) {
+        if (!entry.excused && entry.holders() == 0) {
             entry.excused = true;
             excusedBatches++;
             excuses.use(cause);
         }
     }
 
-    private List<Entry> overlapping(BatchMark batch) {
-        List<Entry> found = new ArrayList<>();
-        NavigableMap<Long, Entry> upTo = current.headMap(batch.lastOffset(), true);
-        for (Entry entry : upTo.descendingMap().values()) {
+    private List<CommittedBatch> overlapping(BatchMark batch) {
+        List<CommittedBatch> found = new ArrayList<>();
+        NavigableMap<Long, CommittedBatch> upTo = current.headMap(batch.lastOffset(), true);
+        for (CommittedBatch entry : upTo.descendingMap().values()) {
             if (entry.batch.lastOffset() < batch.baseOffset()) {
                 break;
             }
@@ -591,20 +426,5 @@ final class Accountable {
 
     private boolean agree(BatchMark one, BatchMark other) {
         return cleanup == Cleanup.DELETE ? one.isSame(other) : one.agreesOnRecords(other);
-    }
-
-    private static long ids(List<Member> members) {
-        long ids = 0;
-        for (Member member : members) {
-            ids |= bit(member.brokerId());
-        }
-        return ids;
-    }
-
-    private static long bit(int brokerId) {
-        if (brokerId < 0 || brokerId > MOST_BROKERS) {
-            throw new IllegalArgumentException("broker id " + brokerId + " is not within 0 to " + MOST_BROKERS);
-        }
-        return 1L << brokerId;
     }
 }

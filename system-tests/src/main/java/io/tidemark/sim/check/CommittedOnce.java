@@ -41,7 +41,7 @@ final class CommittedOnce implements Invariant {
         } else if (commit.isLeader()) {
             commit.replica().batches().stream()
                     .filter(batch -> batch.lastOffset() < commit.highWatermark())
-                    .forEach(look.accountable(partition)::committedInVain);
+                    .forEach(look.accountable(partition).records()::committedInVain);
         }
     }
 

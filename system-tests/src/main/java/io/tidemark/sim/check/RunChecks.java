@@ -322,18 +322,18 @@ public final class RunChecks {
 
     /** The committed records whose loss is excused, and those that compaction was free to remove for one of them. */
     public List<RecordMark> notOwed(TopicPartition partition) {
-        return Objects.requireNonNull(accountable.get(partition)).notOwed();
+        return Objects.requireNonNull(accountable.get(partition)).records().notOwed();
     }
 
     /** What a history leaves out for the records that are {@linkplain #notOwed not owed}. */
     public List<RecordMark> notInHistory(TopicPartition partition) {
         Accountable committed = Objects.requireNonNull(accountable.get(partition));
-        return RetriedRecords.withSuperseded(committed.notOwed(), committed.compactableRecords());
+        return RetriedRecords.withSuperseded(committed.records().notOwed(), committed.records().compactable());
     }
 
     /** Whether a leader committed the record after an unclean election had replaced it; {@link #committed(TopicPartition, int)} lacks those. */
     public boolean wasCommittedInVain(TopicPartition partition, RecordMark record) {
-        return Objects.requireNonNull(accountable.get(partition)).wasCommittedInVain(record);
+        return Objects.requireNonNull(accountable.get(partition)).records().wasCommittedInVain(record);
     }
 
     /** Whether a disaster excuses that this record is gone. */
@@ -533,9 +533,9 @@ public final class RunChecks {
         Accountable created = new Accountable(
                 settings.cleanup().apply(partition),
                 (brokerId, batch, leaderEpoch) -> isTaken(partition, brokerId, batch, leaderEpoch));
-        created.compactedElsewhere(record -> isCompactedElsewhere.test(partition, record));
+        created.records().compactedElsewhere(record -> isCompactedElsewhere.test(partition, record));
         created.countIn(excuses);
-        created.forgetsDeletions(forgetsDeletions);
+        created.records().forgetsDeletions(forgetsDeletions);
         return created;
     }
 
@@ -557,7 +557,7 @@ public final class RunChecks {
         PartitionState state = states.recorded(replica.partition());
         boolean hasCopies = state != null && state.mirror().mode() != MirrorState.Mode.NONE;
         Accountable committed = accountable.get(replica.partition());
-        return !replica.holds(committed == null ? batch : committed.undeleted(batch, replica.logEnd()))
+        return !replica.holds(committed == null ? batch : committed.records().undeleted(batch, replica.logEnd()))
                 || (hasCopies && batch.records().isEmpty() && batch.lastOffset() >= replica.end());
     }
 

@@ -20,7 +20,7 @@ final class ExcusesTest {
 
     private final FakeReplica replica = new FakeReplica();
 
-    // Fails if: Accountable.stillOwed answers the whole batch, or ignores keys
+    // Fails if: OwedRecords.stillOwed answers the whole batch, or ignores keys
     @Test
     void shouldExcuseOnlyOlderValuesOfALostKey() {
         Accountable committed = committed(Cleanup.COMPACT, OLD, OTHER, NEW, LAST);
@@ -32,24 +32,24 @@ final class ExcusesTest {
         assertThat(new HeldBatches().firstMissing(mirror, committed, 0)).contains(OTHER);
     }
 
-    // Fails if: Accountable.stillOwed does not ask whether the log is compacted
+    // Fails if: OwedRecords.stillOwed does not ask whether the log is compacted
     @Test
     void shouldOweOlderValuesWhereNothingIsCompacted() {
         Accountable committed = committed(Cleanup.DELETE, OLD, NEW);
 
         committed.destroyed(1, NEW::equals);
 
-        assertThat(committed.stillOwed(0)).isEqualTo(OLD);
+        assertThat(committed.records().stillOwed(0)).isEqualTo(OLD);
     }
 
-    // Fails if: Accountable.stillOwed does not compare offsets
+    // Fails if: OwedRecords.stillOwed does not compare offsets
     @Test
     void shouldOweAValueAboveTheLostOne() {
         Accountable committed = committed(Cleanup.COMPACT, NEW, OLD);
 
         committed.destroyed(1, OLD::equals);
 
-        assertThat(committed.stillOwed(0)).isEqualTo(NEW);
+        assertThat(committed.records().stillOwed(0)).isEqualTo(NEW);
     }
 
     // Fails if: ReplicaMirror.isUnreadable drops one of its conditions
