@@ -1,9 +1,11 @@
 package io.tidemark.sim.check;
 
 import io.tidemark.core.config.FlushMode;
-import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,14 +48,14 @@ final class AckedByEnough implements Invariant {
     private static List<PartitionState> statesThatCount(Look look, Acknowledged answer, ReplicaMirror leader) {
         PartitionState first = answer.atArrival();
         PartitionState last = answer.confirmed();
-        Stream<PartitionState> whileWaiting = first == null || last == null
-                ? Stream.ofNullable(first)
-                : Stream.concat(
-                        Stream.of(first), look.accountable(answer.partition()).recordedBetween(first, last));
-        return Stream.concat(
-                        Stream.concat(Stream.ofNullable(last), Stream.ofNullable(leader.stateBefore())),
-                        whileWaiting.filter(state -> state.leader() == answer.brokerId()))
-                .toList();
+        List<PartitionState> states = new ArrayList<>();
+        Stream.ofNullable(first).forEach(states::add);
+        if (first != null && last != null) {
+            look.accountable(answer.partition()).recordedBetween(first, last).forEach(states::add);
+        }
+        states.removeIf(state -> state.leader() != answer.brokerId());
+        Stream.of(last, leader.stateBefore()).filter(Objects::nonNull).forEach(states::add);
+        return states;
     }
 
     private void check(Look look, Acknowledged answer, List<PartitionState> states) {
@@ -76,15 +78,19 @@ final class AckedByEnough implements Invariant {
     }
 
     private boolean isEnough(Look look, Acknowledged answer, int epoch, PartitionState confirmed) {
-        int copies = 0;
-        for (Member member : confirmed.isr()) {
-            boolean holds = holds(look, answer, member.brokerId())
-                    || isCutForDamage(look.mirrors().of(answer.partition(), member.brokerId()), confirmed)
-                    || look.struckSince(answer.partition(), member.brokerId(), epoch)
-                    || look.accountable(answer.partition()).isRemovedAfter(confirmed, member.brokerId());
-            copies += holds ? 1 : 0;
-        }
+        long copies = confirmed.isr().stream()
+                .filter(member -> holds(look, answer, member.brokerId())
+                        || hasLostCopy(look, answer.partition(), member.brokerId(), epoch, confirmed))
+                .count();
         return copies >= confirmed.effectiveMinIsr();
+    }
+
+    /** Whether the plan has taken a copy that the broker may have proved. */
+    private static boolean hasLostCopy(
+            Look look, TopicPartition partition, int brokerId, int epoch, PartitionState confirmed) {
+        return isCutForDamage(look.mirrors().of(partition, brokerId), confirmed)
+                || look.struckSince(partition, brokerId, epoch)
+                || look.accountable(partition).isRemovedAfter(confirmed, brokerId);
     }
 
     /** A damaged replica cuts what it had proved in a recovery or in a later state, of which its leader may know nothing yet. */

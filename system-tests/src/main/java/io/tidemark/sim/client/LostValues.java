@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The records of a workload whose loss is excused. A history without them must be as valid as if they had never been sent. */
@@ -38,27 +39,14 @@ public final class LostValues {
      * One that has only passed the offset of such a record may be told of a truncation that removes this offset.
      */
     public History removeFrom(History history, List<EmptyTail> emptyTails) {
-        List<EmptyTail> lostTails = emptyTails.stream().filter(this::isLost).toList();
-        SortedMap<Integer, SortedSet<Integer>> doubtfulByProcess = new TreeMap<>();
+        SortedMap<Integer, Client> clients = new TreeMap<>();
+        IntFunction<Client> byId = id -> clients.computeIfAbsent(id, unseen -> new Client());
+        emptyTails.stream()
+                .filter(this::isLost)
+                .forEach(tail -> byId.apply(tail.process()).lostTails.add(tail));
         List<Operation> left = new ArrayList<>();
         for (Operation operation : history.operations()) {
-            SortedSet<Integer> doubtful =
-                    doubtfulByProcess.computeIfAbsent(operation.process(), unseen -> new TreeSet<>());
-            Action action = operation.action();
-            if (action instanceof Transfer transfer) {
-                List<EmptyTail> own = lostTails.stream()
-                        .filter(tail -> tail.process() == operation.process())
-                        .toList();
-                action = without(transfer, doubtful, own);
-            } else if (action instanceof Assignment assignment) {
-                if (assignment.start() != Start.KEPT) {
-                    doubtful.clear();
-                }
-                List<Integer> sound = assignment.keys().stream()
-                        .filter(key -> !doubtful.contains(key))
-                        .toList();
-                action = new Assignment(assignment.via(), sound, assignment.start());
-            }
+            Action action = byId.apply(operation.process()).withoutLost(operation.action());
             left.add(new Operation(
                     operation.process(), operation.outcome(), operation.invokedAt(), operation.completedAt(), action));
         }
@@ -71,34 +59,59 @@ public final class LostValues {
                 .anyMatch(offset -> offset >= firstRemoved && offset < tail.endOffset());
     }
 
-    private Transfer without(Transfer transfer, SortedSet<Integer> doubtful, List<EmptyTail> lostTails) {
-        List<Step> steps = new ArrayList<>();
-        for (Step step : transfer.steps()) {
-            if (step instanceof Step.Poll poll) {
-                steps.add(new Step.Poll(poll.records().stream()
-                        .map(read -> without(read, doubtful))
-                        .filter(read -> read.size() > 0)
-                        .toList()));
-            } else if (!(step instanceof Step.Send send && contains(send.value()))) {
-                steps.add(step);
-            }
-        }
-        SortedMap<Integer, Long> truncated = new TreeMap<>(transfer.truncated());
-        truncated.keySet().removeAll(doubtful);
-        lostTails.forEach(tail -> truncated.remove(tail.partition(), tail.truncatedAt()));
-        return new Transfer(transfer.function(), steps, transfer.mode(), transfer.rebalanced(), truncated);
-    }
+    /** One process of the history, which is given its actions in order. */
+    private final class Client {
+        private final List<EmptyTail> lostTails = new ArrayList<>();
 
-    private ReadRecords without(ReadRecords read, SortedSet<Integer> doubtful) {
-        int[] kept = IntStream.range(0, read.size())
-                .filter(i -> !contains(read.value(i)))
-                .toArray();
-        if (kept.length < read.size()) {
-            doubtful.add(read.key());
+        /** The partitions in which it was given a lost record. */
+        private final SortedSet<Integer> doubtful = new TreeSet<>();
+
+        private Action withoutLost(Action action) {
+            if (action instanceof Assignment assignment) {
+                return withoutDoubtful(assignment);
+            }
+            return action instanceof Transfer transfer ? withoutLostSteps(transfer) : action;
         }
-        return ReadRecords.of(
-                read.key(),
-                IntStream.of(kept).mapToLong(read::offset).toArray(),
-                IntStream.of(kept).mapToLong(read::value).toArray());
+
+        private Assignment withoutDoubtful(Assignment assignment) {
+            if (assignment.start() != Start.KEPT) {
+                doubtful.clear();
+            }
+            List<Integer> sound = assignment.keys().stream()
+                    .filter(key -> !doubtful.contains(key))
+                    .toList();
+            return new Assignment(assignment.via(), sound, assignment.start());
+        }
+
+        private Transfer withoutLostSteps(Transfer transfer) {
+            List<Step> steps = new ArrayList<>();
+            for (Step step : transfer.steps()) {
+                if (step instanceof Step.Poll poll) {
+                    steps.add(new Step.Poll(poll.records().stream()
+                            .map(this::withoutLostRecords)
+                            .filter(read -> read.size() > 0)
+                            .toList()));
+                } else if (!(step instanceof Step.Send send && contains(send.value()))) {
+                    steps.add(step);
+                }
+            }
+            SortedMap<Integer, Long> truncated = new TreeMap<>(transfer.truncated());
+            truncated.keySet().removeAll(doubtful);
+            lostTails.forEach(tail -> truncated.remove(tail.partition(), tail.truncatedAt()));
+            return new Transfer(transfer.function(), steps, transfer.mode(), transfer.rebalanced(), truncated);
+        }
+
+        private ReadRecords withoutLostRecords(ReadRecords read) {
+            int[] kept = IntStream.range(0, read.size())
+                    .filter(i -> !contains(read.value(i)))
+                    .toArray();
+            if (kept.length < read.size()) {
+                doubtful.add(read.key());
+            }
+            return ReadRecords.of(
+                    read.key(),
+                    IntStream.of(kept).mapToLong(read::offset).toArray(),
+                    IntStream.of(kept).mapToLong(read::value).toArray());
+        }
     }
 }

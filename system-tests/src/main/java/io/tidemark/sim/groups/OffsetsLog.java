@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows one partition of the offsets topic. It passes committed batches to the checks of their groups, and checks G2: whenever a shard
@@ -98,17 +99,13 @@ public final class OffsetsLog {
 
     /** Leaders can differ in whether they have an older record of a lost key. Its group then goes on from the new leader's log. */
     private void findOlderRecords(int brokerId, int leaderEpoch) {
-        List<BatchMark> onDisk = lostKeys.isEmpty() || leaderEpoch <= searchedEpoch
+        SortedMap<RecordKey, Value> values = lostKeys.isEmpty() || leaderEpoch <= searchedEpoch
                 ? null
-                : cluster.checks().reread(partition, brokerId);
-        if (onDisk == null) {
+                : replayDisk(brokerId, cluster.checks().committedEnd(partition));
+        if (values == null) {
             return;
         }
         searchedEpoch = leaderEpoch;
-        SortedMap<RecordKey, Value> values = new TreeMap<>();
-        onDisk.stream()
-                .filter(batch -> batch.baseOffset() < cluster.checks().committedEnd(partition))
-                .forEach(batch -> replay(batch, values));
         List<RecordKey> differing = lostKeys.stream()
                 .filter(key -> !reached.contains(key.group()) && values.containsKey(key) != committed.containsKey(key))
                 .toList();
@@ -142,17 +139,26 @@ public final class OffsetsLog {
 
     /** Only the disk shows what is left of those groups, since the cleaner may have removed records in favor of lost ones. */
     private void resumeFromDisk(int brokerId) {
-        List<BatchMark> onDisk = reached.isEmpty() ? null : cluster.checks().reread(partition, brokerId);
-        if (onDisk == null) {
+        SortedMap<RecordKey, Value> left = reached.isEmpty() ? null : replayDisk(brokerId, Long.MAX_VALUE);
+        if (left == null) {
             return;
         }
-        SortedMap<RecordKey, Value> left = new TreeMap<>();
-        onDisk.forEach(batch -> replay(batch, left));
         left.keySet().removeIf(key -> !reached.contains(key.group()));
         committed.keySet().removeIf(key -> reached.contains(key.group()));
         committed.putAll(left);
         groups.stream().filter(group -> reached.contains(group.name)).forEach(group -> group.checks.resume(left));
         reached.clear();
+    }
+
+    /** The values of the broker's batches that start below the offset; null if its disk cannot be read. */
+    private @Nullable SortedMap<RecordKey, Value> replayDisk(int brokerId, long endOffset) {
+        List<BatchMark> onDisk = cluster.checks().reread(partition, brokerId);
+        if (onDisk == null) {
+            return null;
+        }
+        SortedMap<RecordKey, Value> values = new TreeMap<>();
+        onDisk.stream().filter(batch -> batch.baseOffset() < endOffset).forEach(batch -> replay(batch, values));
+        return values;
     }
 
     private void compare(int brokerId, Compared now) {

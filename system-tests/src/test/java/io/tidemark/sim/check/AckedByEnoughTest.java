@@ -143,7 +143,7 @@ final class AckedByEnoughTest {
     }
 
     // I6: a copy was proved, and its machine lost power before the leader heard from the others
-    // Fails if: AckedByEnough.isEnough forgets disasters
+    // Fails if: AckedByEnough.hasLostCopy forgets disasters
     @Test
     void shouldCountACopyThatADisasterTookSinceTheEpochBegan() {
         rig.check(async);
