@@ -1,6 +1,7 @@
 package io.tidemark.sim.check;
 
 import io.tidemark.model.PartitionState;
+import java.util.Collections;
 
 /** A batch that was committed, and who answers for it. Only {@link Accountable} changes it. Sets of brokers are {@link BrokerBits}. */
 final class CommittedBatch {
@@ -48,9 +49,15 @@ final class CommittedBatch {
 
     /** A batch that was compacted before it was copied may have no record that contradicts what is written in its place. */
     boolean isLostFor(BatchMark other) {
+        if (batch.epoch() == other.epoch()) {
+            // A source's topic that was created again repeats its epochs.
+            return excused
+                    && isCopied
+                    && !other.records().isEmpty()
+                    && Collections.disjoint(batch.records(), other.records());
+        }
         boolean isOtherBatch = batch.records().isEmpty() || !other.records().isEmpty();
         // A marker has no record either.
-        boolean hidesChange = (isCopied && isOtherBatch) || other.transaction() != null;
-        return excused && hidesChange && batch.epoch() != other.epoch();
+        return excused && ((isCopied && isOtherBatch) || other.transaction() != null);
     }
 }
