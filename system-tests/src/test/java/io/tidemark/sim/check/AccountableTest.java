@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,6 +158,26 @@ final class AccountableTest {
         assertThat(story.show(Marks.batch(0, 2, "t"))).contains(next);
         assertThat(story.accountable.records().notOwed()).extracting(RecordMark::offset).containsExactly(0L);
         assertThat(story.accountable.excusedBatches()).isEqualTo(1);
+    }
+
+    // Fails if: CommittedBatch.isLostFor takes a batch of the same epoch for the same batch
+    @Test
+    void shouldLetABatchOfARecreatedSourceTakeThePlaceOfACompactedCopy() {
+        // given a copy of which the source had compacted the first record away
+        Story story = new Story(Cleanup.COMPACT);
+        story.tell("isr A");
+        PartitionState mirror = story.states.get(0).toBuilder()
+                .mirror(MirrorState.copying("source", new UUID(0, 0), 0))
+                .build();
+        story.accountable.committed(new BatchMark(0, 1, 0, 77, List.of(new RecordMark(1, "l", "b"))), mirror);
+        story.tell("lose A, back A");
+        BatchMark next = Marks.batch(0, 0, "s");
+
+        // when
+        story.accountable.committed(next, mirror);
+
+        // then
+        assertThat(story.accountable.at(0)).contains(next);
     }
 
     // Fails if: Accountable.agree compares batches of compacted partitions by their CRC
