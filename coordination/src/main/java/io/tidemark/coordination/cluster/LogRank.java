@@ -48,6 +48,11 @@ final class LogRank {
         return byLogStart(logs).thenComparing(BY_LENGTH);
     }
 
+    /** Whether the log is as on a new disk. One that was emptied by a trim or a reset is not. */
+    static boolean isBlank(LogEnd log) {
+        return log.endOffset() == 0 && lastChange(log) < 0;
+    }
+
     /** Of a batch, a restart or a commit. */
     static int highestEpoch(LogEnd log) {
         return Math.max(

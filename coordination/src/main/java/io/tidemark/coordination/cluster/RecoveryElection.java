@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * become eligible, with their recorded void entries, until the ISR reaches min ISR. A partition with one replica is no
  * special case.
  *
+ * <p>If none of them has a log, as with new disks, the winner would erase what the replicas outside both sets still have. So a second
+ * round asks all replicas that are live and responsive. Such a replica may lack committed records, but so does every member.
+ *
  * <p>A round is dropped when the registration of any broker that it asked ends. A broker that does not respond is asked
  * again later.
  *
@@ -111,9 +114,24 @@ final class RecoveryElection {
         }
         open.removeAll(unanswered);
         boolean grown = false;
-        for (TopicPartition partition : open) {
-            grown |= count(draft, view, Objects.requireNonNull(draft.partition(partition)), answer.brokerId(), ends);
+        SortedMap<TopicPartition, SortedMap<Integer, Long>> widened = new TreeMap<>();
+        for (TopicPartition name : open) {
+            PartitionState partition = Objects.requireNonNull(draft.partition(name));
+            RecoveryRound round = count(draft, partition, answer.brokerId(), ends);
+            if (!round.isComplete()) {
+                draft.recoveries.change().put(name, round);
+                continue;
+            }
+            draft.recoveries.change().remove(name);
+            if (RestoreFence.isFenced(partition)) {
+                grown |= RestoreElection.elect(draft, partition, round);
+            } else if (needsOthers(partition, round, view)) {
+                widened.put(name, withOthers(partition, view));
+            } else {
+                elect(draft, view, partition, round);
+            }
         }
+        ask(draft, widened, Notice.Kind.RECOVERY_ELECTION);
         if (grown) {
             review(draft);
         }
@@ -124,31 +142,20 @@ final class RecoveryElection {
                 && !partition.replicas().containsAll(round.asked().keySet());
     }
 
-    /** Counts a broker's response, and elects after the last one; returns whether that added a partition. */
-    private static boolean count(
-            ClusterDraft draft,
-            BrokerView view,
-            PartitionState partition,
-            int brokerId,
-            SortedMap<TopicPartition, LogEnd> ends) {
+    /** The partition's round with a broker's response. */
+    private static RecoveryRound count(
+            ClusterDraft draft, PartitionState partition, int brokerId, SortedMap<TopicPartition, LogEnd> ends) {
         TopicPartition name = partition.partition();
         RecoveryRound round = Objects.requireNonNull(draft.recoveries.now().get(name))
                 .withAnswer(brokerId, Objects.requireNonNull(ends.get(name)));
-        if (RestoreElection.probe(draft, partition)
-                .filter(next -> ends.containsKey(next))
-                .isPresent()) {
-            round = round.withHolderOfNext(brokerId);
-        }
-        if (!round.isComplete()) {
-            draft.recoveries.change().put(name, round);
-            return false;
-        }
-        draft.recoveries.change().remove(name);
-        if (RestoreFence.isFenced(partition)) {
-            return RestoreElection.elect(draft, partition, round);
-        }
-        elect(draft, view, partition, round);
-        return false;
+        boolean holdsNext =
+                RestoreElection.probe(draft, partition).filter(ends::containsKey).isPresent();
+        return holdsNext ? round.withHolderOfNext(brokerId) : round;
+    }
+
+    private static boolean needsOthers(PartitionState partition, RecoveryRound round, BrokerView view) {
+        return round.answers().values().stream().allMatch(LogRank::isBlank)
+                && !round.asked().keySet().containsAll(withOthers(partition, view).keySet());
     }
 
     private static void elect(ClusterDraft draft, BrokerView view, PartitionState partition, RecoveryRound round) {
@@ -163,7 +170,12 @@ final class RecoveryElection {
         Comparator<LogEnd> rank = LogRank.byLength(round.answers().values());
         int winner = PartitionState.NO_LEADER;
         @Nullable LogEnd longest = null;
-        for (int replica : partition.replicas()) {
+        List<Integer> candidates = new ArrayList<>(partition.replicas());
+        if (round.kind() == Notice.Kind.RECOVERY_ELECTION) {
+            // A replica outside both sets wins only with a longer log.
+            candidates.sort(Comparator.comparing(id -> !isMember(partition, id)));
+        }
+        for (int replica : candidates) {
             LogEnd end = round.answers().get(replica);
             if (end != null && (longest == null || rank.compare(end, longest) > 0)) {
                 winner = replica;
@@ -180,7 +192,7 @@ final class RecoveryElection {
         draft.forEachPartition(scope, partition -> {
             if (!partition.hasLeader()) {
                 SortedMap<Integer, Long> asked =
-                        isForced(draft, partition, view) ? live(partition, view) : asked(partition, view);
+                        wanted(partition, draft.recoveries.now().get(partition.partition()), view);
                 if (!asked.isEmpty()) {
                     wanted.put(partition.partition(), asked);
                 }
@@ -189,12 +201,34 @@ final class RecoveryElection {
         return wanted;
     }
 
-    /** Whether an operator's round is running, and the brokers that it asked are still the live replicas. */
-    private static boolean isForced(ClusterDraft draft, PartitionState partition, BrokerView view) {
-        RecoveryRound round = draft.recoveries.now().get(partition.partition());
-        return round != null
-                && round.kind() == Notice.Kind.UNCLEAN_ELECTION
-                && round.asked().equals(live(partition, view));
+    /** An operator's round and a second round go on while they have asked the right brokers. Any other asks the members. */
+    private static SortedMap<Integer, Long> wanted(
+            PartitionState partition, @Nullable RecoveryRound running, BrokerView view) {
+        if (running != null) {
+            boolean isForced = running.kind() == Notice.Kind.UNCLEAN_ELECTION;
+            if (running.asked().equals(isForced ? live(partition, view) : withOthers(partition, view))) {
+                return running.asked();
+            }
+        }
+        return asked(partition, view);
+    }
+
+    /** The brokers that a second round asks, with their broker epochs; none unless all members are live. */
+    private static SortedMap<Integer, Long> withOthers(PartitionState partition, BrokerView view) {
+        SortedMap<Integer, Long> asked = asked(partition, view);
+        if (!asked.isEmpty()) {
+            live(partition, view).forEach((id, brokerEpoch) -> {
+                if (!view.isUnresponsive(id)) {
+                    asked.put(id, brokerEpoch);
+                }
+            });
+        }
+        return asked;
+    }
+
+    private static boolean isMember(PartitionState partition, int brokerId) {
+        return partition.inIsr(brokerId)
+                || partition.eligible().stream().anyMatch(member -> member.brokerId() == brokerId);
     }
 
     /** The brokers that an operator's round asks, with their broker epochs. */

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A recovery election that is under way for one partition: every broker of ISR + eligible was asked,
- * under its current broker epoch, how far its log goes.
+ * A recovery election that is under way for one partition: every broker of ISR + eligible, and in a second round the other
+ * replicas too, was asked under its current broker epoch how far its log goes.
  *
  * @param round number of the round; answers to another one do not count
  * @param kind RECOVERY_ELECTION; or UNCLEAN_ELECTION, if an operator had the live replicas asked instead

@@ -8,14 +8,16 @@ import static io.tidemark.coordination.cluster.ClusterFixture.notices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.ClusterEvent.LogEndsAnswered;
+import io.tidemark.model.internal.LogHistory;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** I12: the power failed on every broker, so no entry is valid. Min ISR is 2, ISR {1}, eligible {2, 3}. */
 final class RecoveryElectionTest {
-    private final ClusterFixture cluster = belowMinIsr();
+    private ClusterFixture cluster = belowMinIsr();
 
     @Test
     void shouldWaitForEveryBrokerOfIsrAndEligible() {
@@ -165,6 +167,88 @@ final class RecoveryElectionTest {
         assertThat(all(decision, Command.DescribeLogEnds.class)).isEmpty();
         assertThat(cluster.partition().leader()).isEqualTo(3);
         assertThat(cluster.partition().eligible()).isEqualTo(members("1#1", "2#1"));
+    }
+
+    @Test
+    void shouldElectAReplicaOutsideBothSetsIfTheLastMemberHasANewDisk() {
+        // given
+        long first = lastMemberBackWithoutProof(1);
+
+        // when
+        List<Command.DescribeLogEnds> again = all(answer(first, 1, LogEnd.EMPTY), Command.DescribeLogEnds.class);
+
+        // then
+        assertThat(again).extracting(asked -> asked.of().id()).containsExactly(1, 2, 3);
+        assertThat(cluster.partition().hasLeader()).isFalse();
+
+        // when: a review comes in between
+        long second = again.get(0).round();
+        answer(second, 1, LogEnd.EMPTY);
+        cluster.on(new ClusterEvent.RecoveryRetryDue());
+        answer(second, 2, new LogEnd(0, 41));
+        Decision decision = answer(second, 3, new LogEnd(0, 43));
+
+        // then
+        assertThat(cluster.partition().isr()).isEqualTo(members("3#1"));
+        assertThat(notices(decision)).containsExactly(Notice.Kind.RECOVERY_ELECTION);
+    }
+
+    @Test
+    void shouldPreferTheMemberIfNoReplicaHasALog() {
+        long second = secondRound(2);
+
+        answer(second, 1, LogEnd.EMPTY);
+        answer(second, 2, LogEnd.EMPTY);
+        answer(second, 3, LogEnd.EMPTY);
+
+        assertThat(cluster.partition().isr()).isEqualTo(members("2#2"));
+    }
+
+    /** A replica that is out of sync may have a higher last epoch, and yet lack committed records that the member has. */
+    @Test
+    void shouldAskNoOtherReplicaIfAMemberHasALog() {
+        answer(lastMemberBackWithoutProof(1), 1, new LogEnd(0, 1));
+
+        assertThat(cluster.partition().leader()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNotBringBackWhatAResetHasRemovedFromTheMember() {
+        LogHistory reset = new LogHistory(0, -1, new TreeMap<>(), Optional.empty(), 4, false);
+
+        answer(lastMemberBackWithoutProof(1), 1, new LogEnd(-1, 0, -1, Optional.of(reset)));
+
+        assertThat(cluster.partition().leader()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNotWaitForAnotherReplicaThatIsLostDuringTheSecondRound() {
+        secondRound(1);
+        cluster.lose(2);
+        cluster.lose(3);
+
+        answer(cluster.state().recoveries().get(PARTITION).round(), 1, LogEnd.EMPTY);
+
+        assertThat(cluster.partition().leader()).isEqualTo(1);
+    }
+
+    private long secondRound(int member) {
+        Decision widened = answer(lastMemberBackWithoutProof(member), member, LogEnd.EMPTY);
+        return all(widened, Command.DescribeLogEnds.class).get(0).round();
+    }
+
+    /** Min ISR is 1, so the two other replicas are not eligible. They are live. */
+    private long lastMemberBackWithoutProof(int member) {
+        cluster = ClusterFixture.withTopic(3, 1);
+        if (member != 1) {
+            cluster.lose(1);
+            cluster.restart(1);
+        }
+        cluster.propose(member);
+        cluster.lose(member);
+        return all(cluster.restartWithoutProof(member), Command.DescribeLogEnds.class)
+                .get(0)
+                .round();
     }
 
     private long allBackWithoutProof() {

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Each state that is written follows from the one before by the controller's rules, stated here again without looking at the
@@ -25,7 +26,8 @@ import java.util.TreeSet;
  *                        nobody who was eligible before if min ISR was lowered (I12); a damaged copy may go with the leader epoch
  *   who stays            keeps the entry, valid or void (I11), but for the winner of a recovery or unclean election
  *   who is added         in the same leader epoch only, with the recorded incarnation (I11)
- *   who is elected       is valid, from ISR or eligible set; by a new entry only if nobody there is valid (I14)
+ *   who is elected       is valid, from ISR or eligible set; by a new entry only if nobody there is valid (I14); from outside both only
+ *                        if nobody there has a log either (I12)
  * </pre>
  */
 final class StateSteps implements Invariant {
@@ -172,11 +174,19 @@ final class StateSteps implements Invariant {
             Member leader = StateStep.member(step.after().isr(), step.after().leader());
             require(leader != null && step.isValid(leader), step, "I11", "a void entry is elected");
             require(
-                    kind != Kind.UNCLEAN || unclean == Unclean.ALLOWED || look.allowsUnclean(step.partition()),
+                    kind != Kind.UNCLEAN || unclean == Unclean.ALLOWED || look.allowsUnclean(step.partition()) || hasNoMemberALog(look, step),
                     step,
                     "I14",
                     "a new entry is elected while a valid one is on record");
         }
+    }
+
+    private static boolean hasNoMemberALog(Look look, StateStep step) {
+        PartitionState before = Objects.requireNonNull(step.before());
+        return Stream.concat(before.isr().stream(), before.eligible().stream()).allMatch(member -> {
+            ReplicaMirror log = look.mirrors().of(step.partition(), member.brokerId());
+            return !step.isValid(member) && (log == null || log.logEnd() == 0);
+        });
     }
 
     private static SortedMap<Integer, Member> byId(List<Member> members) {

@@ -202,6 +202,29 @@ final class StateStepsTest {
         refuses(next(2, 2, 2, 2, "2#2", "1#1 3#1"), "I14: a new entry is elected");
     }
 
+    // Fails if: StateSteps.checkElection takes every leader from outside both sets for an unclean one
+    @Test
+    void shouldAcceptALeaderFromOutsideBothSetsIfNoMemberHasALog() {
+        leaveVoidMemberAlone();
+
+        accepts(next(2, 2, 3, 1, "2#1", ""));
+    }
+
+    // Fails if: StateSteps.hasNoMemberALog does not look at the logs
+    @Test
+    void shouldFindALeaderFromOutsideBothSetsWhileAVoidMemberHasALog() {
+        rig.replica(1).append(0, "a");
+        leaveVoidMemberAlone();
+
+        refuses(next(2, 2, 3, 1, "2#1", ""), "I14: a new entry is elected");
+    }
+
+    private void leaveVoidMemberAlone() {
+        accepts(next(1, 0, 1, 1, "1#1", ""));
+        rig.life(1, 2);
+        accepts(next(-1, 1, 2, 1, "1#1", ""));
+    }
+
     // I8
     // Fails if: StateSteps.checkSets lets anybody lead
     @Test
