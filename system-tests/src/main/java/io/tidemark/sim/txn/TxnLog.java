@@ -11,6 +11,7 @@ import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.RunChecks;
+import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.txn.TxnRecords.Entry;
 import io.tidemark.sim.txn.TxnRecords.Status;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The oracle for one topic: all batches that its replicas ever committed. After a loss it goes on from what is left. The loss excuses only
@@ -44,7 +46,7 @@ final class TxnLog {
         this.cluster = cluster;
         this.ledger = ledger;
         this.lineage = new Lineage(cluster, partition);
-        this.records = new TxnRecords(topic);
+        this.records = new TxnRecords(topic, this::excusesForgetting);
     }
 
     long startOffset() {
@@ -75,12 +77,19 @@ final class TxnLog {
         lineage.continueAt(logEnd, this::onLoss);
     }
 
+    /** A replica that has started after the deletion of a producer's batches cannot tell that its marker is an old one. */
+    private boolean excusesForgetting(long lastOffset) {
+        boolean isDeleted = Stream.concat(former.stream(), Stream.of(records))
+                .anyMatch(history -> lastOffset < history.startOffset);
+        return cluster.excuses().useIf(Excuse.TRIMMED_PRODUCERS, isDeleted);
+    }
+
     private void onLoss(Lineage.Loss loss) {
         loss.lost()
                 .forEach(batch -> ledger.onLostBatch(
                         topic, Objects.requireNonNull(batch.transaction()).producer()));
         former.add(records);
-        records = new TxnRecords(topic);
+        records = new TxnRecords(topic, this::excusesForgetting);
         loss.kept().forEach(records::apply);
     }
 

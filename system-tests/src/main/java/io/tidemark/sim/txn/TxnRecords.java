@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * One history of a topic's records, without compaction or retention. A record is open until the next marker of its producer id, which commits
@@ -28,7 +29,10 @@ final class TxnRecords {
 
     private final TxnTopic topic;
     private final SortedMap<String, Long> lastCommittedByKey = new TreeMap<>();
-    private final SortedMap<Long, Short> epochs = new TreeMap<>();
+    private final SortedMap<Long, Last> lastByProducer = new TreeMap<>();
+    private final LongPredicate excusesForgetting;
+
+    private record Last(short epoch, long offset) {}
 
     enum Status {
         OPEN,
@@ -62,7 +66,9 @@ final class TxnRecords {
         }
     }
 
-    TxnRecords(TxnTopic topic) {
+    /** @param excusesForgetting whether a leader may not know a producer whose last batch has that offset */
+    TxnRecords(TxnTopic topic, LongPredicate excusesForgetting) {
+        this.excusesForgetting = excusesForgetting;
         this.topic = topic;
     }
 
@@ -70,10 +76,12 @@ final class TxnRecords {
     List<Entry> apply(BatchMark batch) {
         endOffset = batch.lastOffset() + 1;
         TxnMark mark = Objects.requireNonNull(batch.transaction());
-        Short before = epochs.put(mark.producer().id(), mark.producer().epoch());
-        if (before != null && before > mark.producer().epoch()) {
+        Last before = lastByProducer.put(mark.producer().id(), new Last(mark.producer().epoch(), batch.lastOffset()));
+        if (before != null
+                && before.epoch > mark.producer().epoch()
+                && !(mark.isControl() && excusesForgetting.test(before.offset))) {
             throw TxnRule.T5.violation(topic.partition() + " has a batch of " + mark.producer() + " at "
-                    + batch.baseOffset() + ", after one of epoch " + before);
+                    + batch.baseOffset() + ", after one of epoch " + before.epoch);
         }
         if (mark.isControl()) {
             return end(Objects.requireNonNull(mark.marker()));
