@@ -148,14 +148,17 @@ final class RecoveryElection {
         TopicPartition name = partition.partition();
         RecoveryRound round = Objects.requireNonNull(draft.recoveries.now().get(name))
                 .withAnswer(brokerId, Objects.requireNonNull(ends.get(name)));
-        boolean holdsNext =
-                RestoreElection.probe(draft, partition).filter(ends::containsKey).isPresent();
+        boolean holdsNext = RestoreElection.probe(draft, partition)
+                .filter(ends::containsKey)
+                .isPresent();
         return holdsNext ? round.withHolderOfNext(brokerId) : round;
     }
 
     private static boolean needsOthers(PartitionState partition, RecoveryRound round, BrokerView view) {
         return round.answers().values().stream().allMatch(LogRank::isBlank)
-                && !round.asked().keySet().containsAll(withOthers(partition, view).keySet());
+                && !round.asked()
+                        .keySet()
+                        .containsAll(withOthers(partition, view).keySet());
     }
 
     private static void elect(ClusterDraft draft, BrokerView view, PartitionState partition, RecoveryRound round) {

@@ -339,7 +339,10 @@ final class Accountable {
 
     /** Who answers for the record at that offset and has a copy; empty if it is excused, or not committed. */
     SortedSet<Integer> answerable(long offset) {
-        long holders = entryAt(offset).filter(entry -> !entry.excused).map(CommittedBatch::holders).orElse(0L);
+        long holders = entryAt(offset)
+                .filter(entry -> !entry.excused)
+                .map(CommittedBatch::holders)
+                .orElse(0L);
         return BrokerBits.ids(holders).boxed().collect(Collectors.toCollection(TreeSet::new));
     }
 

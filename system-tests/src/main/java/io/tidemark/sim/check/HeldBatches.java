@@ -20,7 +20,8 @@ final class HeldBatches {
             if (batch.lastOffset() >= fromOffset
                     && !committed.isExcused(seen)
                     && !mirror.holds(batch)
-                    && !mirror.holds(committed.records().undeleted(committed.records().stillOwed(seen), mirror.logEnd()))) {
+                    && !mirror.holds(
+                            committed.records().undeleted(committed.records().stillOwed(seen), mirror.logEnd()))) {
                 return Optional.of(batch);
             }
             seen++;

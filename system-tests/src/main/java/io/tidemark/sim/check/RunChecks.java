@@ -328,7 +328,8 @@ public final class RunChecks {
     /** What a history leaves out for the records that are {@linkplain #notOwed not owed}. */
     public List<RecordMark> notInHistory(TopicPartition partition) {
         Accountable committed = Objects.requireNonNull(accountable.get(partition));
-        return RetriedRecords.withSuperseded(committed.records().notOwed(), committed.records().compactable());
+        return RetriedRecords.withSuperseded(
+                committed.records().notOwed(), committed.records().compactable());
     }
 
     /** Whether a leader committed the record after an unclean election had replaced it; {@link #committed(TopicPartition, int)} lacks those. */

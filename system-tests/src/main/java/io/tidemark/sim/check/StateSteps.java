@@ -174,7 +174,10 @@ final class StateSteps implements Invariant {
             Member leader = StateStep.member(step.after().isr(), step.after().leader());
             require(leader != null && step.isValid(leader), step, "I11", "a void entry is elected");
             require(
-                    kind != Kind.UNCLEAN || unclean == Unclean.ALLOWED || look.allowsUnclean(step.partition()) || hasNoMemberALog(look, step),
+                    kind != Kind.UNCLEAN
+                            || unclean == Unclean.ALLOWED
+                            || look.allowsUnclean(step.partition())
+                            || hasNoMemberALog(look, step),
                     step,
                     "I14",
                     "a new entry is elected while a valid one is on record");

@@ -76,7 +76,8 @@ final class TxnRecords {
     List<Entry> apply(BatchMark batch) {
         endOffset = batch.lastOffset() + 1;
         TxnMark mark = Objects.requireNonNull(batch.transaction());
-        Last before = lastByProducer.put(mark.producer().id(), new Last(mark.producer().epoch(), batch.lastOffset()));
+        Last before = lastByProducer.put(
+                mark.producer().id(), new Last(mark.producer().epoch(), batch.lastOffset()));
         if (before != null
                 && before.epoch > mark.producer().epoch()
                 && !(mark.isControl() && excusesForgetting.test(before.offset))) {

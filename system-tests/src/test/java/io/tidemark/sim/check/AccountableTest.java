@@ -156,7 +156,9 @@ final class AccountableTest {
         assertThat(story.accountable.answerable(0)).containsExactly(0, 1);
         assertThat(story.show(RECORD)).as("from before").isEmpty();
         assertThat(story.show(Marks.batch(0, 2, "t"))).contains(next);
-        assertThat(story.accountable.records().notOwed()).extracting(RecordMark::offset).containsExactly(0L);
+        assertThat(story.accountable.records().notOwed())
+                .extracting(RecordMark::offset)
+                .containsExactly(0L);
         assertThat(story.accountable.excusedBatches()).isEqualTo(1);
     }
 
