@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -484,10 +485,26 @@ public final class RunChecks {
             each.recorded(step.after());
         }
         if (states.isUnclean(step)) {
-            ReplicaMirror winner = mirrors.of(step.partition(), step.after().leader());
-            each.electedUncleanly(step.after(), batch -> winner != null && !lacks(winner, batch));
+            each.electedUncleanly(step.after(), owedAfterUnclean(step.after()));
             recallDamage(step.partition(), each);
         }
+    }
+
+    /**
+     * What the winner has. An eligible replica starts afresh if the winner lacks a batch below its log start, and may be elected before
+     * it has copied again what it had deleted.
+     */
+    private Predicate<BatchMark> owedAfterUnclean(PartitionState state) {
+        ReplicaMirror winner = mirrors.of(state.partition(), state.leader());
+        Predicate<BatchMark> isHeld = batch -> winner != null && !lacks(winner, batch);
+        long eligibleStart = state.eligible().stream()
+                .flatMap(member -> Stream.ofNullable(mirrors.of(state.partition(), member.brokerId())))
+                .mapToLong(ReplicaMirror::startOffset)
+                .max()
+                .orElse(0);
+        Predicate<BatchMark> isDeleted = batch -> batch.lastOffset() < eligibleStart;
+        boolean startsAfresh = committed(state.partition(), 0).stream().anyMatch(isDeleted.and(isHeld.negate()));
+        return startsAfresh ? isHeld.and(isDeleted.negate()) : isHeld;
     }
 
     /** An election that says anew who answers for each batch does not mend a flipped bit. */
