@@ -18,11 +18,15 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out the commands of committed decisions; what comes back becomes an event of the same term. */
 final class CommandRunner {
     static final Comparator<Command.TimerKey> TIMER_ORDER =
             Comparator.comparing(Command.TimerKey::purpose).thenComparingInt(Command.TimerKey::brokerId);
+
+    private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
 
     private final ControllerPorts ports;
     private final Term term;
@@ -106,6 +110,7 @@ final class CommandRunner {
     private @Nullable SortedMap<TopicPartition, LogEnd> ends(
             BrokerRegistration asked, BrokerCommands.@Nullable LogEnds answer) {
         if (answer == null || answer.brokerEpoch() != asked.brokerEpoch()) {
+            LOG.warn("an election waits for broker {}, which has not sent its log end offsets", asked.id());
             return null;
         }
         SortedMap<TopicPartition, LogEnd> ends = new TreeMap<>();

@@ -232,6 +232,24 @@ final class RecoveryElectionTest {
         assertThat(cluster.partition().leader()).isEqualTo(1);
     }
 
+    @Test
+    void shouldAskAgainWhenAnotherReplicaDoesNotAnswer() {
+        // given
+        long second = secondRound(1);
+        answer(second, 1, LogEnd.EMPTY);
+        answer(second, 2, LogEnd.EMPTY);
+
+        // when
+        cluster.on(new LogEndsAnswered(second, 3, cluster.node(3).brokerEpoch(), null));
+        Decision due = cluster.on(new ClusterEvent.RecoveryRetryDue());
+
+        // then
+        long third = all(due, Command.DescribeLogEnds.class).get(0).round();
+        assertThat(all(answer(third, 1, LogEnd.EMPTY), Command.DescribeLogEnds.class))
+                .hasSize(3);
+        assertThat(cluster.partition().hasLeader()).isFalse();
+    }
+
     private long secondRound(int member) {
         Decision widened = answer(lastMemberBackWithoutProof(member), member, LogEnd.EMPTY);
         return all(widened, Command.DescribeLogEnds.class).get(0).round();
