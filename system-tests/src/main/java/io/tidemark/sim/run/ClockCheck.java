@@ -23,13 +23,21 @@ final class ClockCheck {
     /** The tolerance of brokers, and as much again for the small jumps and drifts of the mix. */
     private static final long MARGIN_MS = Duration.ofMinutes(2).toMillis();
 
+    private static final long MARGIN_EPOCHS = MARGIN_MS / 1_000;
+
+    /** As docs/recovery.md states it. */
+    private static final int EPOCH_PERIOD = 1 << 20;
+
     private final SimCluster cluster;
     private final Topics topics;
     private final SortedMap<Integer, Life> lives = new TreeMap<>();
     private List<TopicPartition> known = List.of();
 
-    /** The highest epoch that a partition began with. An adoption leaves a gap, and a later restore raises all partitions above it. */
-    private int highestFirstEpoch;
+    /**
+     * The highest epoch that is ahead of the clock for a reason. An adoption leaves a gap, a cold start raises such an epoch by whole
+     * periods, and a later restore raises all partitions above it.
+     */
+    private int highestExplained;
 
     /** @param originMs the world's wall time less its monotonic time, when the process was first seen */
     private record Life(SimProcess process, long originMs) {}
@@ -64,20 +72,24 @@ final class ClockCheck {
 
     private void checkEpoch() {
         List<TopicPartition> partitions = List.copyOf(cluster.checks().partitions());
-        if (!partitions.equals(known)) {
-            partitions.stream().filter(partition -> !known.contains(partition)).forEach(this::onCreated);
+        for (TopicPartition partition : partitions) {
+            int epoch = Objects.requireNonNull(cluster.checks().recorded(partition)).leaderEpoch();
+            if (epoch > highestExplained && (!known.contains(partition) || isWholePeriodsAhead(epoch))) {
+                highestExplained = epoch;
+            }
         }
         known = partitions;
-        long floor = Math.max(highestFirstEpoch, cluster.world().epochFloor());
+        long floor = Math.max(highestExplained, cluster.world().epochFloor());
         PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
-        if (state != null && state.leaderEpoch() > floor + MARGIN_MS / 1_000) {
+        if (state != null && state.leaderEpoch() > floor + MARGIN_EPOCHS) {
             throw new Violation("FloorsInTime", "I26: the leader epoch was raised to a future time: " + state);
         }
     }
 
-    private void onCreated(TopicPartition partition) {
-        PartitionState first = Objects.requireNonNull(cluster.checks().recorded(partition));
-        highestFirstEpoch = Math.max(highestFirstEpoch, first.leaderEpoch());
+    /** Whether the epoch is the true time's floor plus periods. That of a wrong clock is not. */
+    private boolean isWholePeriodsAhead(int epoch) {
+        long lead = epoch - cluster.world().epochFloor() + MARGIN_EPOCHS;
+        return lead >= EPOCH_PERIOD && lead % EPOCH_PERIOD <= 2 * MARGIN_EPOCHS;
     }
 
     /** A time that is too early makes records and offsets look old to the next leader, and refuses producers. */
