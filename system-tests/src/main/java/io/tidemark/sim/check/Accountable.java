@@ -96,6 +96,10 @@ final class Accountable {
             return Optional.empty();
         }
         List<CommittedBatch> there = overlapping(batch);
+        if (there.isEmpty() && batch.lastOffset() < mirror.startOffset()) {
+            // The replica's high watermark has passed it only with the mirror's log start. Nobody can read it.
+            return Optional.empty();
+        }
         if (there.stream().anyMatch(entry -> agree(entry.batch, batch) && !entry.isLostFor(batch))) {
             return Optional.empty();
         }
