@@ -73,7 +73,8 @@ final class ClockCheck {
     private void checkEpoch() {
         List<TopicPartition> partitions = List.copyOf(cluster.checks().partitions());
         for (TopicPartition partition : partitions) {
-            int epoch = Objects.requireNonNull(cluster.checks().recorded(partition)).leaderEpoch();
+            int epoch =
+                    Objects.requireNonNull(cluster.checks().recorded(partition)).leaderEpoch();
             if (epoch > highestExplained && (!known.contains(partition) || isWholePeriodsAhead(epoch))) {
                 highestExplained = epoch;
             }
