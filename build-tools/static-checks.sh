@@ -27,7 +27,8 @@ run_static_checks() {
   fi
   # Each module leaves Error Prone's classes behind. With the heap of .mvn/jvm.config, collections took a tenth of the time.
   maven_jvm+=' -Xms1g -Xmx2g -XX:NewSize=700m'
-  TIDEMARK_TEST_RUN=$static_dir/checks maven -q -Denforcer.skip=true "${options[@]}" compile spotless:check checkstyle:check@default || status=$?
+  # Not -q, which hides the compiler's warning that fails the check.
+  TIDEMARK_TEST_RUN=$static_dir/checks maven -Denforcer.skip=true "${options[@]}" compile spotless:check checkstyle:check@default || status=$?
   if [ "$status" != 0 ]; then
     touch "$static_dir/failed"
     end_processes "$TIDEMARK_TEST_RUN"
@@ -59,7 +60,11 @@ await_static_checks() {
   static_checks_failed || ! kill -0 "$static_pid" 2>/dev/null || stage "static checks" "waiting for them to end"
   wait "$static_pid" || status=$?
   static_pid=''
-  while IFS= read -r line; do printf '%s\n' "${line//"$static_dir"/"$root"}"; done <"$static_dir/checks.log"
+  if [ "$status" != 0 ]; then
+    while IFS= read -r line; do
+      [[ $line = '[INFO]'* ]] || printf '%s\n' "${line//"$static_dir"/"$root"}"
+    done <"$static_dir/checks.log"
+  fi
   stage "static checks" "status $status"
   return "$status"
 }
