@@ -149,7 +149,7 @@ final class RecoveryElection {
         RecoveryRound round = Objects.requireNonNull(draft.recoveries.now().get(name))
                 .withAnswer(brokerId, Objects.requireNonNull(ends.get(name)));
         boolean holdsNext = RestoreElection.probe(draft, partition)
-                .filter(ends::containsKey)
+                .filter(next -> ends.containsKey(next))
                 .isPresent();
         return holdsNext ? round.withHolderOfNext(brokerId) : round;
     }
