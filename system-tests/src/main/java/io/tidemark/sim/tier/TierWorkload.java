@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The tiered topics of a run: one more topic with its producer and operator, a reader of old records, and the checks at the end (R10). */
@@ -178,6 +179,7 @@ public final class TierWorkload {
 
     /** Checks that the tiers settle, reads them, and plays the finale. To be called last, when nobody writes any more; lets time pass. */
     public void finish() {
+        awaitController();
         await(cluster, TierRule.R10, this::unsettled);
         store.wear().needlessPut().ifPresent(key -> {
             throw TierRule.R10.violation(key + " is put again, which adds a version in a versioned bucket");
@@ -200,6 +202,22 @@ public final class TierWorkload {
             case GAP -> first.ifPresent(log -> playGap(log, probe));
             case NONE -> {}
         }
+    }
+
+    /** The next controller may elect all leaders anew. That must not fall into a finale's outage, in which they cannot open their tiers. */
+    private void awaitController() {
+        if (!hasController()) {
+            cluster.await(
+                    "a controller runs, and all replicas follow it",
+                    () -> hasController() && cluster.checks().isAtRest(),
+                    SETTLED_WITHIN);
+        }
+    }
+
+    private boolean hasController() {
+        return cluster.hosts().values().stream()
+                .flatMap(host -> Stream.ofNullable(host.process()))
+                .anyMatch(process -> process.controllerState().isPresent());
     }
 
     private void playGap(TieredLog log, Probe probe) {
