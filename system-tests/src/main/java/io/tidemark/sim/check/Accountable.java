@@ -263,8 +263,8 @@ final class Accountable {
     }
 
     /** An unclean election is recorded: what its winner lacks is excused, and the winner alone answers for the rest. */
-    void electedUncleanly(PartitionState state, Predicate<BatchMark> winnerHolds) {
-        excuses.use(Excuse.UNCLEAN_ELECTION);
+    void electedUncleanly(PartitionState state, Excuse cause, Predicate<BatchMark> winnerHolds) {
+        excuses.use(cause);
         uncleanEpoch = state.leaderEpoch();
         for (CommittedBatch entry : current.values()) {
             entry.members = winnerHolds.test(entry.batch) ? BrokerBits.of(state.leader()) : 0;

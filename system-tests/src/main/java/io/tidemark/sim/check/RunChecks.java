@@ -485,7 +485,9 @@ public final class RunChecks {
             each.recorded(step.after());
         }
         if (states.isUnclean(step)) {
-            each.electedUncleanly(step.after(), owedAfterUnclean(step.after()));
+            // Unless the plan allows it, StateSteps accepts it only after disasters have emptied all members.
+            Excuse cause = states.allowsUnclean(step.partition()) ? Excuse.UNCLEAN_ELECTION : Excuse.LOST_COPIES;
+            each.electedUncleanly(step.after(), cause, owedAfterUnclean(step.after()));
             recallDamage(step.partition(), each);
         }
     }

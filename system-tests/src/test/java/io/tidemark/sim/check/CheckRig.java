@@ -5,6 +5,7 @@ import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView.Role;
+import io.tidemark.sim.excuse.Excuse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -135,7 +136,10 @@ final class CheckRig {
             if (states.isUnclean(step)) {
                 accountable
                         .get(PARTITION)
-                        .electedUncleanly(step.after(), mirror(step.after().leader())::holds);
+                        .electedUncleanly(
+                                step.after(),
+                                Excuse.UNCLEAN_ELECTION,
+                                mirror(step.after().leader())::holds);
             } else {
                 accountable.get(PARTITION).recorded(step.after());
             }
