@@ -104,6 +104,12 @@ final class SegmentedDeletions implements CleanerDeletions {
     }
 
     @Override
+    public boolean mayEndInGap() {
+        LogView view = state.lastView();
+        return view.isEmpty() && state.gaps.offset() == view.end().offset();
+    }
+
+    @Override
     public LogRestart lastRestart() {
         return restart;
     }

@@ -36,7 +36,7 @@ final class BatchScreen {
     private int runEnd;
 
     /**
-     * @param isEmpty whether the log knows of no batch, so that its end may lie inside one
+     * @param isEmpty whether the log knows of no batch that ends where it does, so that its end may lie inside one
      * @param rereadsLast whether the response may begin with the log's last batch
      * @param last that batch, if it can be compared
      * @param seen what the last response with batches left unconfirmed

@@ -110,7 +110,10 @@ final class MirroredReplica {
 
     Local local() {
         LogEnd end = partition.log().end();
-        return new Local(partition.log().startOffset(), end.offset(), end.lastEpoch());
+        // A log that has restarted at its tier's end has the last epoch of the tier's last batch.
+        boolean mayEndInGap =
+                partition.log().deletions().mayEndInGap() && partition.tier().logStartOffset() == end.offset();
+        return new Local(partition.log().startOffset(), end.offset(), end.lastEpoch(), mayEndInGap);
     }
 
     /** Why nothing may be appended until an operator or the cluster has acted. */

@@ -102,8 +102,14 @@ final class PartitionCopy {
      * The mirror's log.
      *
      * @param lastEpoch of its last batch, even if that is deleted; else -1
+     * @param mayEndInGap whether it is empty, and that batch may have ended earlier
      */
-    record Local(long startOffset, long endOffset, int lastEpoch) {}
+    record Local(long startOffset, long endOffset, int lastEpoch, boolean mayEndInGap) {
+        /** Whether the source must have a batch of the last epoch that ends where this log does. */
+        boolean endsWithBatch() {
+            return lastEpoch >= 0 && !mayEndInGap;
+        }
+    }
 
     private record Suspicion(Step step, String reason, long sinceNs, int sightings) {}
 
@@ -255,7 +261,7 @@ final class PartitionCopy {
         if (local.lastEpoch() < 0 && isShort) {
             // A deposed leader may be behind.
             suspectUnlessStale("the source's log ends below offset " + local.endOffset(), nowNs);
-        } else if (isShort) {
+        } else if (isShort && local.endsWithBatch()) {
             suspect(
                     "the source was truncated: it has leader epoch " + local.lastEpoch() + " up to offset "
                             + found.offset() + " at most, and this mirror up to " + local.endOffset(),
@@ -403,7 +409,7 @@ final class PartitionCopy {
                                 local.lastEpoch() == checkedEpoch ? checkedEpochEnd : 0,
                                 leader.epoch(),
                                 result.highWatermark()),
-                        local.startOffset() == local.endOffset() && local.lastEpoch() < 0,
+                        local.startOffset() == local.endOffset() && !local.endsWithBatch(),
                         rereadsLast,
                         last,
                         unconfirmed,

@@ -279,6 +279,54 @@ final class CopyTest {
     }
 
     @Test
+    void shouldCopyAgainTheBatchThatItHasLostAcrossItsStart() {
+        source.append(3, 4);
+        rig.copy();
+        source.startOffset = 6;
+        rig.settle();
+
+        rig.leader.log().truncateTo(6);
+        rig.copy();
+
+        assertThat(rig.reports).isEmpty();
+        assertThat(rig.batches()).containsExactly("4..7@0", "8..11@0");
+        assertThat(rig.leader.log().startOffset()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldNotTakeTheSourceForTruncatedWhenItsOwnLastEpochEndedBelowItsStart() {
+        source.append(1, 4);
+        source.elect(3);
+        source.append(2, 4);
+        rig.copy();
+        source.startOffset = 6;
+        rig.settle();
+
+        rig.leader.log().truncateTo(6);
+        assertThat(rig.leader.log().end().lastEpoch()).isZero();
+        rig.copy();
+
+        assertThat(rig.reports).isEmpty();
+        assertThat(rig.batches()).containsExactly("4..7@3", "8..11@3");
+    }
+
+    @Test
+    void shouldStopWhenTheSourceEndsBelowItsEmptyLog() {
+        source.append(3, 4);
+        rig.copy();
+        source.startOffset = 6;
+        rig.settle();
+
+        rig.leader.log().truncateTo(6);
+        source.startOffset = 0;
+        source.truncate(4);
+        rig.copy();
+        rig.pass(LONG);
+
+        assertThat(rig.stop()).contains("has no offset 6");
+    }
+
+    @Test
     void shouldStopBeforeOpenTransactionsFillTheHeap() {
         source.batchesPerFetch = 4_000;
         IntStream.range(0, 20_000).forEach(offset -> source.add(Batches.inTransaction(offset, 0, offset)));

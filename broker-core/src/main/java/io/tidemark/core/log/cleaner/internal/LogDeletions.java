@@ -37,6 +37,14 @@ public interface LogDeletions {
     /** A volatile write. The log makes the bound durable before any start offset that it takes from now on. */
     default void deletedBound(DeletedBound bound) {}
 
+    /**
+     * Whether the log is empty, and has recorded a gap that ends there, as when a power loss or a truncation has taken batches from below
+     * its start on. Its end may then lie inside a batch, and in a later epoch than its last one.
+     */
+    default boolean mayEndInGap() {
+        return false;
+    }
+
     /** For an election that has only the disks to go by. It outlasts appends and truncations. */
     default LogRestart lastRestart() {
         return LogRestart.NONE;
