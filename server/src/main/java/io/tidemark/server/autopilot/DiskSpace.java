@@ -30,6 +30,9 @@ final class DiskSpace {
     private static final int REBUILD_PERCENT = 90;
     private static final Duration HOUR = Duration.ofHours(1);
 
+    /** Covers the indexes and snapshots of new replicas, which no reported size includes: about 0.5 % of a log by default. */
+    private static final int RESERVE_PERCENT = 1;
+
     private final SafetyRules rules;
     private final SortedMap<Integer, List<Volume>> volumes = new TreeMap<>();
 
@@ -37,6 +40,11 @@ final class DiskSpace {
     private final Map<Integer, Long> owed = new HashMap<>();
 
     private final Deque<Hour> day = new ArrayDeque<>();
+
+    /** When each receiver last lost a duty's move for lack of room, within the last day. */
+    private final Map<Receiver, Long> overfilledNanos = new HashMap<>();
+
+    private record Receiver(int broker, Duty duty) {}
 
     /** @param peaks the most bytes used, by the volume's name, as if the replicas that came later had been there */
     private record Hour(long startNanos, Map<String, Long> peaks) {}
@@ -74,6 +82,8 @@ final class DiskSpace {
         reading.reports().forEach((id, report) -> volumes.put(id, Volume.of(report)));
         raisePeaks(earlier, reading.layout());
         notePeaks(reading.nanos(), reading.view().settings());
+        long dayNanos = reading.view().settings().scaled(TrafficMeans.DAY).toNanos();
+        overfilledNanos.values().removeIf(at -> reading.nanos() - at >= dayNanos);
         owed.clear();
         for (ClusterLayout.Partition partition : reading.layout().partitions().values()) {
             if (partition.state().isr().size() < partition.state().replicas().size() || isTiered(partition)) {
@@ -135,6 +145,29 @@ final class DiskSpace {
                         volume.low(),
                         broker.freeReplicas()))
                 .orElse(broker);
+    }
+
+    /** A move of the duty to that broker is cancelled for lack of room. */
+    void onOverfilled(int broker, Duty duty, long nanos) {
+        overfilledNanos.put(new Receiver(broker, duty), nanos);
+    }
+
+    /**
+     * A receiver as a new plan must see it. One that a copy has overfilled has room again once that copy is deleted; without a reserve it
+     * would get the same move, and lose it, forever.
+     */
+    ClusterLayout.Broker withReserve(ClusterLayout.Broker broker, Duty duty) {
+        if (!overfilledNanos.containsKey(new Receiver(broker.id(), duty))) {
+            return broker;
+        }
+        return new ClusterLayout.Broker(
+                broker.id(),
+                broker.rack(),
+                broker.availability(),
+                broker.diskBytes(),
+                broker.usedBytes() + broker.diskBytes() / 100 * RESERVE_PERCENT,
+                broker.diskLow(),
+                broker.freeReplicas());
     }
 
     /** Adds what moves have brought. Otherwise each plan at a quiet hour would hand out the same room again. */

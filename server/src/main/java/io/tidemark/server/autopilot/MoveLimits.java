@@ -45,10 +45,10 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
 
     /** The planner's steps within the duty's limits. */
     Steps steps(Reading reading, Duty duty) {
+        SortedMap<Integer, ClusterLayout.Broker> receivers = receivers(reading, duty);
+        receivers.replaceAll((id, broker) -> disks.withReserve(broker, duty));
         ClusterLayout layout = new ClusterLayout(
-                reading.layout().clusterId(),
-                receivers(reading, duty),
-                reading.layout().partitions());
+                reading.layout().clusterId(), receivers, reading.layout().partitions());
         PlacementRules placement =
                 new PlacementRules(DiskSpace.limitPercent(duty, reading.view().settings()), Collections.emptySet());
         return new Planner(layout, placement, topic -> true)
@@ -57,7 +57,7 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
 
     /**
      * The open moves that cannot end, that break a limit by now, or whose reason has ended. A receiver that is too full loses its
-     * last moves, until the others fit.
+     * last moves, until the others fit, and gets a {@linkplain DiskSpace#withReserve reserve}.
      */
     List<TopicPartition> obsolete(
             Reading reading,
@@ -79,10 +79,12 @@ record MoveLimits(DiskSpace disks, Rests rests, SafetyRules rules) {
                 List<Integer> copying = move.adding().stream()
                         .filter(id -> !partition.state().isr().contains(id))
                         .toList();
+                List<Integer> full = copying.stream().filter(tooFull).toList();
+                full.forEach(id -> disks.onOverfilled(id, duty, reading.nanos()));
                 if (cannotEnd(reading, duty, move)
                         || isPinned(reading, duty, partition)
                         || delaysRelief(reading, duty, running, partition)
-                        || copying.stream().anyMatch(tooFull)
+                        || !full.isEmpty()
                         || hasNoReason.test(move, partition)) {
                     obsolete.push(move.partition());
                     copying.forEach(id -> spared.merge(id, disks.growth(partition, id), Long::sum));

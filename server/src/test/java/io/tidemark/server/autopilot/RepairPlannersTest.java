@@ -12,6 +12,7 @@ import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.server.autopilot.ModelCluster.Part;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,32 @@ final class RepairPlannersTest {
         assertThat(cluster.obsolete()).containsExactly("t-0");
         cluster.disk(3, "/a").otherBytes = 85 * GB;
         assertThat(cluster.obsolete()).containsExactly("t-1", "t-0");
+    }
+
+    @Test
+    void shouldNotRepeatAMoveThatOverfilledItsReceiverUntilThatHasMoreRoomOrADayHasPassed() {
+        var cluster = new ModelCluster("---");
+        cluster.add("t", 1, 10 * GB, 1, 2);
+        cluster.disk(3, "/a").otherBytes = 80 * GB;
+        cluster.lose(2);
+        cluster.start(Duty.REBUILD, State.RUNNING);
+
+        // The copy's indexes take the disk past the limit, and go with the cancel.
+        cluster.disk(3, "/a").otherBytes = 80 * GB + 50 * MB;
+        assertThat(cluster.obsolete()).containsExactly("t-0");
+        cluster.runs.clear();
+        cluster.disk(3, "/a").otherBytes = 80 * GB;
+        assertThat(lines(cluster.advise(Duty.REBUILD).plan()))
+                .containsExactly("t-0: the disk of broker 3 would be 91 % full, above the limit of 90 %");
+
+        cluster.disk(3, "/a").otherBytes = 79 * GB;
+        assertThat(lines(cluster.start(Duty.REBUILD, State.RUNNING))).containsExactly("t-0 [1, 3]");
+        cluster.disk(3, "/a").otherBytes = 80 * GB;
+        assertThat(cluster.obsolete()).isEmpty();
+
+        cluster.runs.clear();
+        cluster.pass(Duration.ofDays(1));
+        assertThat(lines(cluster.advise(Duty.REBUILD).plan())).containsExactly("t-0 [1, 3]");
     }
 
     @Test
