@@ -81,8 +81,7 @@ public final class Fleet {
             host.away(true);
             cluster.powerLoss(brokerId);
         } else if (fault instanceof FleetFault.Add) {
-            host.away(false);
-            cluster.start(brokerId);
+            switchOn(host);
         } else if (fault instanceof FleetFault.Install install) {
             host.install(install.build());
         } else if (fault instanceof FleetFault.FillDisk fill) {
@@ -109,6 +108,10 @@ public final class Fleet {
     public void finish() {
         cargo.stop();
         cluster.hosts().values().forEach(this::rollBack);
+        if (cluster.hosts().values().stream().allMatch(SimHost::isAway)) {
+            // Without a broker there is no controller to set a mode.
+            switchOn(cluster.machine(1));
+        }
         poll(this::hasRecovered, RECOVERED_WITHIN);
         if (!checks.stored().mode().demotes()) {
             set(Mode.REPAIR);
@@ -164,9 +167,13 @@ public final class Fleet {
                     && checks.stored().states().values().stream().noneMatch(state -> state.isReplica(host.id()))) {
                 cluster.wipe(host.id());
             }
-            host.away(false);
-            cluster.start(host.id());
+            switchOn(host);
         }
+    }
+
+    private void switchOn(SimHost host) {
+        host.away(false);
+        cluster.start(host.id());
     }
 
     private boolean poll(BooleanSupplier condition, Duration limit) {
