@@ -118,6 +118,7 @@ final class LogLoader {
         snapshots.deleteAbove(view.end().offset());
         ProducerStates producers = new ProducerStates(context.limits());
         ProducerRebuild rebuild = new ProducerRebuild(snapshots);
+        rebuild.replaceLostSnapshot(view, producers);
         List<Segment> suspects = rebuild.run(view, producers, Long.MAX_VALUE);
         AbortIndexes.load(view, abortFiles, producers.firstAbortOffset(), rebuild);
         SegmentedLog log = new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps, foundLog);

@@ -278,9 +278,7 @@ final class LogTruncator {
         producers.ifPresent(state.producers::restore);
         state.producers.unstable().locate(offset -> end.position());
         state.producers.unstable().publish();
-        parts.snapshots.write(end.offset(), state.producers.snapshot(end, 0));
-        parts.snapshots.force(end.offset());
-        state.space.io().forceDirectory(state.space.directory());
+        parts.snapshots.writeDurably(end.offset(), state.producers.snapshot(end, 0));
         LogView view = state.view();
         state.publish(new LogView(view.segments(), end, view.startOffset(), view.epochs()));
     }

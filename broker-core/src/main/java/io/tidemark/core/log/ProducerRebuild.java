@@ -28,6 +28,30 @@ final class ProducerRebuild {
         return replay.suspects();
     }
 
+    /**
+     * Writes the snapshot of the active segment's base, durably, if a crash during or after the roll has left none. Once the earlier
+     * segments are deleted, nothing else knows their producers. States from a suspect segment are not kept.
+     *
+     * @param scratch is overwritten
+     */
+    void replaceLostSnapshot(LogView view, ProducerStates scratch) throws IOException {
+        Segment active = view.segments().active();
+        long base = active.base();
+        Segment preceding = view.segments().before(base);
+        if (preceding == null || snapshots.read(base).isPresent() || snapshots.isOfNewerVersion(base)) {
+            return;
+        }
+        ProducerReplay replay = new ProducerReplay(view, scratch, newest(view, base), Long.MAX_VALUE);
+        replay.upTo(base, entry -> {});
+        if (replay.suspects().isEmpty()) {
+            int lastEpoch = base == view.end().offset()
+                    ? view.end().lastEpoch()
+                    : view.epochs().epochAt(base - 1);
+            LogEnd end = new LogEnd(base, active.startPosition(), lastEpoch);
+            snapshots.writeDurably(base, scratch.snapshot(end, preceding.sizeBytes()));
+        }
+    }
+
     /** The newest snapshot that belongs to this history and is not named above {@code maxOffset}. */
     Optional<ProducerSnapshot> newest(LogView view, long maxOffset) throws IOException {
         for (long name : snapshots.offsets().headSet(maxOffset, true).descendingSet()) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files {@code <offset, 20 digits>.snapshot} of a partition directory: written when a segment begins, under its base, and
- * on a clean stop, under the end of the log. They save a start from reading all headers and are never needed: a
+ * on a clean stop, under the end of the log. They save a start from reading all headers, and keep the producers of deleted segments. A
  * damaged or missing one is passed over. Guarded by the log's lock.
  *
  * <p>The one of a segment's base also says how large the segment before it was, which tells a natural gap from a hole that a power
@@ -50,6 +50,13 @@ final class ProducerSnapshots {
         offsets().add(nameOffset);
         io.rename(temporary, file);
         prunable = true;
+    }
+
+    /** As {@link #write}, and waits until the file and its name are durable. */
+    void writeDurably(long nameOffset, ProducerSnapshot snapshot) throws IOException {
+        write(nameOffset, snapshot);
+        force(nameOffset);
+        io.forceDirectory(directory);
     }
 
     /**

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a log knows of producers after it was loaded or cut. */
 final class ProducersAfterLoadTest {
@@ -112,6 +114,36 @@ final class ProducersAfterLoadTest {
         // then
         assertThat(rig.filesWith(".snapshot"))
                 .containsExactly("00000000000000000024.snapshot", "00000000000000000028.snapshot");
+    }
+
+    /** A roll creates the segment before the snapshot, and a power loss can keep later batches without it. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void shouldKnowTheProducersOfDeletedSegmentsAlthoughACrashTookTheSnapshotOfTheRoll(int laterBatches)
+            throws Exception {
+        // given
+        ProducerStamp producer = new ProducerStamp(7, (short) 0, 0);
+        append(rig.leader(), 0, Batches.of(producer, "a"));
+        append(rig.log(), 0, Batches.ofSize(390));
+        rig.log().truncateTo(1);
+        for (int i = 0; i < laterBatches; i++) {
+            append(rig.log(), 0, Batches.ofSize(100));
+        }
+        assertThat(rig.filesWith(".log")).hasSize(2);
+        rig.deleteSnapshots();
+        rig.crash();
+
+        // when
+        append(rig.leader(), 0, Batches.ofSize(100));
+        rig.log().committedBound(1);
+        rig.log().advanceStartOffset(1);
+        rig.log().applyRetention(0);
+        assertThat(rig.filesWith(".log")).containsExactly("00000000000000000001.log");
+        rig.losePower(new SeededRandomness(1));
+
+        // then
+        assertThat(rig.leader().appendAsLeader(Batches.of(producer, "a"), 0))
+                .isEqualTo(new AppendResult.Duplicate(0, 0, rig.log().end()));
     }
 
     /** Fails if: the snapshot at the local start is pruned while a truncation can still remove all later ones. */
