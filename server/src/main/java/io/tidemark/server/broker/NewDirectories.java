@@ -66,7 +66,8 @@ public final class NewDirectories {
                     "log directory " + path + " is refused: it is empty although " + evidence
                             + ", so its disk is not mounted or has lost its content; to add it as a new"
                             + " directory create the file " + permission
-                            + ", or start once with --accept-empty-log-dir");
+                            + ", or start once with --accept-empty-log-dir. If its content is lost, start all other brokers"
+                            + " first: an empty log leads if no live replica has more, and the others then truncate to it");
         }
     }
 

@@ -132,7 +132,8 @@ class DiskFloorsIT extends CommandsIT {
         Files.move(logs, root.resolve("unmounted"));
         Files.createDirectory(logs);
 
-        assertThatThrownBy(() -> brokers.start(3)).hasMessageContainingAll("not mounted", "--accept-empty-log-dir");
+        assertThatThrownBy(() -> brokers.start(3))
+                .hasMessageContainingAll("not mounted", "--accept-empty-log-dir", "start all other brokers first");
         assertThat(logs).isEmptyDirectory();
 
         Files.createFile(logs.resolve("new-log-directory"));
