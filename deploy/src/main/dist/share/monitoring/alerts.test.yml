@@ -79,6 +79,28 @@ tests:
       - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkUncleanElection",alertstate="firing"})', exp_samples: []}
       - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkUncleanElection",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: b1 starts at minute 60 and counts events before its first scrape; b2 counted one long ago
+    interval: 1m
+    input_series:
+      - {series: 'process_uptime_seconds{job="tidemark",cluster="a",instance="b1"}', values: _x60 10+60x99}
+      - {series: 'tidemark_controller_notices_total{kind="RECOVERY_ELECTION",cluster="a",instance="b1"}', values: _x60 1x99}
+      - {series: 'tidemark_controller_notices_total{kind="UNCLEAN_ELECTION",cluster="a",instance="b1"}', values: _x60 0x99}
+      - {series: 'tidemark_controller_notices_total{kind="REPLICA_DAMAGED",cluster="a",instance="b1"}', values: _x60 1x99}
+      - {series: 'tidemark_log_invalid_batches_total{origin="replica",cluster="a",instance="b1"}', values: _x60 1x99}
+      - {series: 'tidemark_share_records_total{event="removed",cluster="a",instance="b1"}', values: _x60 1x99}
+      - {series: 'tidemark_tier_bad_objects_total{reason="missing",cluster="a",instance="b1"}', values: _x60 1x99}
+      - {series: 'process_uptime_seconds{job="tidemark",cluster="a",instance="b2"}', values: 9000+60x159}
+      - {series: 'tidemark_controller_notices_total{kind="RECOVERY_ELECTION",cluster="a",instance="b2"}', values: 1x159}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkUncleanElection",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkUncleanElection",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkCorruptData",alertstate="firing"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkCorruptData",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkQueueRecordsRemoved",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkQueueRecordsRemoved",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkTierBadObject",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkTierBadObject",alertstate="firing"})', exp_samples: []}
+
   - name: TidemarkUnderReplicated
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 ---
 # Severity "page" needs attention now, "warning" within a working day. Test with: promtool test rules alerts.test.yml
+# increase() misses what a broker counts before its first scrape, so alerts on single events also read the counters of a young process.
 groups:
   - name: tidemark-availability
     rules:
@@ -56,7 +57,10 @@ groups:
           runbook_url: docs/runbooks.md#tidemarkunderminisr
 
       - alert: TidemarkUncleanElection
-        expr: increase(tidemark_controller_notices_total{kind=~"UNCLEAN_ELECTION|RECOVERY_ELECTION"}[15m]) > 0
+        expr: >-
+          increase(tidemark_controller_notices_total{kind=~"UNCLEAN_ELECTION|RECOVERY_ELECTION"}[15m]) > 0
+          or (tidemark_controller_notices_total{kind=~"UNCLEAN_ELECTION|RECOVERY_ELECTION"} > 0
+              and on (cluster, instance) process_uptime_seconds{job="tidemark"} < 900)
         labels: {severity: page}
         annotations:
           summary: "An elected leader may be missing acknowledged records ({{ $labels.kind }})."
@@ -252,7 +256,10 @@ groups:
           runbook_url: docs/runbooks.md#tidemarkqueuegivingup
 
       - alert: TidemarkQueueRecordsRemoved
-        expr: increase(tidemark_share_records_total{event="removed"}[10m]) > 0
+        expr: >-
+          increase(tidemark_share_records_total{event="removed"}[10m]) > 0
+          or (tidemark_share_records_total{event="removed"} > 0
+              and on (cluster, instance) process_uptime_seconds{job="tidemark"} < 600)
         labels: {severity: warning}
         annotations:
           summary: "Records were deleted on {{ $labels.instance }} before a queue had finished them."
@@ -332,7 +339,11 @@ groups:
         expr: >-
           tidemark_log_corrupt_partitions > 0
           or increase(tidemark_log_invalid_batches_total{origin=~"disk|replica"}[15m]) > 0
+          or (tidemark_log_invalid_batches_total{origin=~"disk|replica"} > 0
+              and on (cluster, instance) process_uptime_seconds{job="tidemark"} < 900)
           or increase(tidemark_controller_notices_total{kind="REPLICA_DAMAGED"}[15m]) > 0
+          or (tidemark_controller_notices_total{kind="REPLICA_DAMAGED"} > 0
+              and on (cluster, instance) process_uptime_seconds{job="tidemark"} < 900)
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} reports damaged records."
@@ -568,7 +579,10 @@ groups:
           runbook_url: docs/runbooks.md#tidemarktieruploadlag
 
       - alert: TidemarkTierBadObject
-        expr: increase(tidemark_tier_bad_objects_total[15m]) > 0
+        expr: >-
+          increase(tidemark_tier_bad_objects_total[15m]) > 0
+          or (tidemark_tier_bad_objects_total > 0
+              and on (cluster, instance) process_uptime_seconds{job="tidemark"} < 900)
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has found a {{ $labels.reason }} object in the store."
