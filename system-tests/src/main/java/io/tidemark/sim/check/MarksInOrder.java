@@ -91,13 +91,13 @@ final class MarksInOrder implements Invariant {
         }
     }
 
-    /** A reset lowers the high watermark first, too. */
+    /** A reset lowers the high watermark first, too. If the disk then fails, it stays within the old log. */
     private static boolean isAtResetOffset(ReplicaMirror mirror, PartitionView view) {
         PartitionState state = mirror.state();
         return state != null
                 && !mirror.leads()
                 && state.mirror().mode() == MirrorState.Mode.RESETTING
-                && view.highWatermark() == state.mirror().resetOffset();
+                && view.highWatermark() == Math.max(state.mirror().resetOffset(), mirror.startOffset());
     }
 
     private void checkCuts(ReplicaMirror mirror) {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.Member;
+import io.tidemark.model.MirrorState;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.excuse.Excuses;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +65,32 @@ final class MarksInOrderTest {
         rig.replica(2).shows(state, Role.FOLLOWER, 0);
 
         refuses("I17: broker 2 lowered its high watermark from 1 to 0 and cut nothing");
+    }
+
+    // Fails if: MarksInOrder.isAtResetOffset ignores the log start
+    @Test
+    void shouldAcceptAFallToTheLogStartInAResetBelowIt() {
+        fallInResetToZero(1);
+
+        assertThatCode(() -> rig.check(invariant)).doesNotThrowAnyException();
+    }
+
+    // Fails if: MarksInOrder.isAtResetOffset accepts any high watermark
+    @Test
+    void shouldFindAnyOtherFallInAReset() {
+        fallInResetToZero(2);
+
+        refuses("I17: broker 2 lowered its high watermark from 3 to 2 and cut nothing");
+    }
+
+    /** Replica 2 has committed offsets 1 and 2, and keeps them. */
+    private void fallInResetToZero(long highWatermark) {
+        rig.replica(2).start = 1;
+        rig.replica(2).append(3, "m2").shows(state, Role.FOLLOWER, 3);
+        rig.check(invariant);
+        PartitionState resetting = state.withMirror(
+                new MirrorState(MirrorState.Mode.RESETTING, "source", new UUID(0, 0), 0, 0, -1, 0, -1, ""));
+        rig.replica(2).shows(resetting, Role.NONE, highWatermark);
     }
 
     // I1
