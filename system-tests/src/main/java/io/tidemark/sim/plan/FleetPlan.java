@@ -1,5 +1,6 @@
 package io.tidemark.sim.plan;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -51,6 +52,23 @@ public record FleetPlan(int spares, int diskBytes, boolean pinned, List<Cargo> c
                                 fault instanceof MoveRequest.AlterBroker || fault == MoveRequest.Plain.ELECT_PREFERRED)
                 && plan.clients().isEmpty()
                 && isPlain(plan);
+    }
+
+    /** How long the slowest {@code reassign-all} of that plan needs at its throttle, if each of its targets copies all the cargo. */
+    public static Duration timeToMoveCargo(SimPlan plan) {
+        long bytes = plan.fleet().stream()
+                .flatMap(fleet -> fleet.cargo().stream())
+                .mapToLong(cargo -> cargo.bytes() + cargo.rate() * plan.lengthMs() / 1_000)
+                .sum();
+        long seconds = 0;
+        for (TimedFault timed : plan.faults()) {
+            if (timed.fault() instanceof MoveRequest.ReassignAll all
+                    && all.each().bytesPerSecond() > 0) {
+                seconds = Math.max(
+                        seconds, bytes * all.each().to().size() / all.each().bytesPerSecond());
+            }
+        }
+        return Duration.ofSeconds(seconds);
     }
 
     static boolean isPlain(SimPlan plan) {

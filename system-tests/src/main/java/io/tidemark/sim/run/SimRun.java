@@ -30,6 +30,7 @@ import io.tidemark.sim.mirror.MirrorWorkload;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.ClusterShape;
+import io.tidemark.sim.plan.FleetPlan;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.ZooKeeperFault;
 import io.tidemark.sim.queue.QueueWorkload;
@@ -264,7 +265,7 @@ public final class SimRun {
         striker.repairDamage();
         tiers.ifPresent(tiered -> tiered.reattach(this::needsOperator));
         cluster.await(
-                "moves have left nothing behind", () -> needsOperator() || striker.isOperatorDone(), LONGEST_DRAIN);
+                "moves have left nothing behind", () -> needsOperator() || striker.isOperatorDone(), longestMoves());
         mirror.finish(this::needsOperator);
         isHistoryJudged = mirror.isHistoryJudged();
         if (!needsOperator()) {
@@ -302,7 +303,7 @@ public final class SimRun {
         cluster.await(
                 "all replicas are sound, in sync and caught up, and moves have left nothing behind",
                 () -> needsOperator() || (workload.isIdle() && checks.isAtRest() && striker.isOperatorDone()),
-                LONGEST_DRAIN);
+                longestMoves());
         if (needsOperator()) {
             return;
         }
@@ -317,6 +318,10 @@ public final class SimRun {
         deletions.ifPresent(DeletionWorkload::playFinale);
         tiers.ifPresent(TierWorkload::finish);
         isFinished = true;
+    }
+
+    private Duration longestMoves() {
+        return LONGEST_DRAIN.plus(FleetPlan.timeToMoveCargo(plan));
     }
 
     private boolean needsOperator() {
