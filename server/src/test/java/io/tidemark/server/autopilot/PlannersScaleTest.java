@@ -106,9 +106,16 @@ final class PlannersScaleTest {
         return cluster;
     }
 
+    /** The serial collector compacts fully only every fourth time. In between, dead objects may fill 5 % of the old generation. */
     private static long heapBytes() {
-        ManagementFactory.getMemoryMXBean().gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            ManagementFactory.getMemoryMXBean().gc();
+            least = Math.min(
+                    least,
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        return least;
     }
 
     private static Plan decide(ModelCluster cluster, Duty duty) {
