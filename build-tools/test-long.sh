@@ -51,6 +51,7 @@ tagged_class() {
   maven_options+=(-Pslow -Pnetns -Dtidemark.test.maxSeconds=0 -Dtidemark.it.maxSeconds=0)
   TIDEMARK_MINIO=${TIDEMARK_MINIO:-$(command -v minio || true)}
   export TIDEMARK_MINIO
+  [ -z "${TIDEMARK_LIBRDKAFKA_PYTHON:-}" ] || maven_options+=("-Dtidemark.librdkafka.python=$TIDEMARK_LIBRDKAFKA_PYTHON")
   [[ $2 != *IT ]] || offer_outside_programs
   test_quick "$1" "$2"
 }
@@ -58,6 +59,7 @@ tagged_class() {
 # chaos_run OPTION...: a random mix runs for ten minutes. The report stays in the part's directory.
 chaos_run() {
   [ "$1" != --random ] || set -- "$@" --duration 10m
+  [ -z "${TIDEMARK_LIBRDKAFKA_PYTHON:-}" ] || set -- "$@" --python "$TIDEMARK_LIBRDKAFKA_PYTHON"
   rm -rf "${long_dir:?}/$part"
   ./tidemark-chaos run "$@" --out "$long_dir/$part"
 }
