@@ -293,9 +293,11 @@ final class RollingUpgradeIT {
         CommandLine released = new CommandLine(release.distribution(), directory);
         released.run("dev", "restart", "3", "--dir", cluster);
         current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
-        CommandLine.Result refused = current.execute("cluster", "upgrade-format", "--yes", bootstrap);
-        assertThat(refused.status()).isNotZero();
-        assertThat(refused.err()).contains("broker 3", "upgrade it");
+        String[] addresses = CommandLine.bootstrapOf(Path.of(cluster)).split(",");
+        assertThat(refusedRaise(current, addresses[0])).contains("broker 3", "upgrade it");
+        // The first release lacks the call, so the command knows only the address that it has asked.
+        assertThat(refusedRaise(current, addresses[2]))
+                .contains("broker " + (release == Release.FIRST ? addresses[2] : "3"), "upgrade it");
 
         current.run("dev", "restart", "3", "--dir", cluster);
         current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
@@ -312,6 +314,12 @@ final class RollingUpgradeIT {
                         .toList());
         assertThat(failedStart(release, empty)).contains("this cluster has storage format 4");
         current.run("dev", "restart", "3", "--dir", cluster);
+    }
+
+    private static String refusedRaise(CommandLine current, String broker) {
+        CommandLine.Result refused = current.execute("cluster", "upgrade-format", "--yes", "--bootstrap=" + broker);
+        assertThat(refused.status()).isNotZero();
+        return refused.err();
     }
 
     /** What a released broker prints before it exits. */
