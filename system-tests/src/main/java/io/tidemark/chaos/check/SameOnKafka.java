@@ -13,6 +13,10 @@ final class SameOnKafka {
     /** The default of all libraries. */
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(60);
 
+    /** The words of kafkajs's network layer. A broker that refuses a login gives its own. */
+    private static final String LOST_CONNECTION =
+            "(Closed connection|Not connected|Connection (error|timeout)|Request .* timed out)";
+
     private record Rule(Predicate<ClientEvent> applies, String detail, String reason) {}
 
     private static final List<Rule> FATAL_ERRORS = List.of(
@@ -30,7 +34,12 @@ final class SameOnKafka {
                     event -> event.library() == Library.KAFKAJS,
                     "^poll: (KafkaJSGroupCoordinatorNotFound|KafkaJSLockTimeout)",
                     "kafkajs does not restart a consumer that found no coordinator, or waited too long for a connection"
-                            + " (errors.js, and onCrash in consumer/index.js)"));
+                            + " (errors.js, and onCrash in consumer/index.js)"),
+            new Rule(
+                    event -> event.library() == Library.KAFKAJS,
+                    "^(poll|commit|abort): KafkaJSSASLAuthenticationError .* failed: " + LOST_CONNECTION,
+                    "kafkajs takes a connection that is lost during a SCRAM login for a refused login"
+                            + " (broker/saslAuthenticator/scram.js)"));
 
     private SameOnKafka() {}
 

@@ -83,6 +83,8 @@ final class OtherClientsCheckTest {
         "KAFKAJS, TRANSACTIONAL, 1, commit: KafkaJSProtocolError INVALID_TXN_STATE (not retriable), false",
         "KAFKAJS, MEMBER, 1, poll: KafkaJSGroupCoordinatorNotFound (not retriable), true",
         "KAFKAJS, MEMBER, 1, poll: KafkaJSProtocolError UNKNOWN (not retriable), false",
+        "KAFKAJS, MEMBER, 1, poll: KafkaJSSASLAuthenticationError SCRAM failed: Closed connection, true",
+        "KAFKAJS, MEMBER, 1, poll: KafkaJSSASLAuthenticationError SCRAM failed: Authentication failed, false",
         "JAVA_OLD, TRANSACTIONAL, 1, commit: (retriable), false",
         "JAVA_OLD, TRANSACTIONAL, 59, abort: ProducerFencedException, false",
         "JAVA_OLD, TRANSACTIONAL, 60, abort: ProducerFencedException, true",
@@ -108,7 +110,8 @@ final class OtherClientsCheckTest {
         "160, commit: KafkaJSProtocolError NOT_COORDINATOR_FOR_GROUP (retriable), 0",
         "161, commit: KafkaJSProtocolError NOT_COORDINATOR_FOR_GROUP (retriable), 1",
         "160, poll: KafkaJSGroupCoordinatorNotFound, 0",
-        "161, poll: KafkaJSGroupCoordinatorNotFound, 1"
+        "161, poll: KafkaJSGroupCoordinatorNotFound, 1",
+        "161, poll: KafkaJSSASLAuthenticationError SCRAM failed: Closed connection, 1"
     })
     void shouldExcuseKafkajsOnlyNearAFault(int second, String error, long illegal) {
         events.add(new ClientEvent(
