@@ -18,15 +18,21 @@ record Place(List<String> frames) {
                         .toList()));
     }
 
-    /** The scrubber passes over what it cannot read (decision 0007), and a broker can do without its ballast. */
+    /**
+     * The scrubber passes over what it cannot read (decision 0007), the cleaner measures the free space again, and a broker can do without
+     * its ballast.
+     */
     boolean mayFail() {
-        return isIn(LOG + "SegmentScrubber.") || isIn("io.tidemark.server.broker.Ballast.");
+        return isIn(LOG + "SegmentScrubber.")
+                || isIn(LOG + "cleaner.CopyRoom.measure:")
+                || isIn("io.tidemark.server.broker.Ballast.");
     }
 
-    /** Whether a failure here changes nothing of the log, and so is a storage failure without a fence (docs/storage-format.md). */
+    /** Whether a single failure here changes nothing of the log, and so needs no fence (docs/storage-format.md). */
     boolean leavesLogAsItIs() {
         return isIn(LOG + "LogReader.")
                 || isIn(LOG + "LogTimeSearch.")
+                || isIn(LOG + "SegmentedTransactions.aborted:")
                 || (isIn(LOG + "cleaner.") && !isIn(LOG + "LogCleaning."));
     }
 
