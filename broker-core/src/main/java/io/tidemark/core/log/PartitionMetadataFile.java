@@ -4,6 +4,7 @@ import io.tidemark.core.checkpoint.AtomicFile;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.internal.DeletedBound;
 import io.tidemark.core.log.internal.LogRestart;
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -96,15 +97,21 @@ public final class PartitionMetadataFile {
         return read().map(Content::denseFrom).orElse(GapBound.UNKNOWN);
     }
 
-    private Stream<String> otherLines() {
-        Optional<byte[]> old = io.exists(file.path()) ? file.read() : Optional.empty();
+    private Stream<String> otherLines() throws IOException {
+        Optional<byte[]> old;
+        try {
+            old = io.exists(file.path()) ? file.read() : Optional.empty();
+        } catch (KafkaStorageException e) {
+            // This read is part of a write, whose caller fences the log on an IOException.
+            throw new IOException(e.getMessage(), e);
+        }
         return old.stream()
                 .flatMap(content -> new String(content, StandardCharsets.UTF_8).lines())
                 .filter(OTHER_LINE.asMatchPredicate())
                 .map(line -> line + "\n");
     }
 
-    private String otherLinesWith(String key, long... numbers) {
+    private String otherLinesWith(String key, long... numbers) throws IOException {
         return otherLines().filter(line -> !line.startsWith(key)).collect(Collectors.joining()) + lineOf(key, numbers)
                 + "\n";
     }
