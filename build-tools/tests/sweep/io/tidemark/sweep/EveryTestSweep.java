@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
@@ -38,6 +39,9 @@ public final class EveryTestSweep implements InvocationInterceptor {
         interceptTestMethod(invocation, call, context);
     }
 
+    /** What a run without a fault has shown. It does not keep that run's disks, which can take much of the heap. */
+    private record Survey(Map<Place, Long> calls, boolean mustOpen, Optional<String> obstacle) {}
+
     /** Of one test. */
     private static final class Sweep {
         private final ReflectiveInvocationContext<Method> test;
@@ -51,24 +55,28 @@ public final class EveryTestSweep implements InvocationInterceptor {
         private void run() throws IOException {
             String name = test.getTargetClass().getSimpleName() + "."
                     + test.getExecutable().getName();
-            SweptRun survey;
-            boolean mustOpen;
-            try (TestReplay replay = new TestReplay(test)) {
-                survey = SweptRun.survey(replay);
-                mustOpen = survey.reopen().isEmpty() && !survey.hasRefusedStart();
-            }
-            if (survey.hasOtherThreads() || survey.thrown().isPresent()) {
-                System.out.printf(
-                        "not swept: %s: %s%n",
-                        name, survey.thrown().map(Throwable::toString).orElse("several threads"));
+            Survey survey = survey();
+            if (survey.obstacle().isPresent()) {
+                System.out.printf("not swept: %s: %s%n", name, survey.obstacle().get());
             } else if (!survey.calls().isEmpty()) {
                 for (Map.Entry<Place, Long> call : survey.calls().entrySet()) {
-                    fail(call.getValue(), call.getKey(), mustOpen);
+                    fail(call.getValue(), call.getKey(), survey.mustOpen());
                 }
                 System.out.printf(
                         "swept: %s: %d operations, %d fences%s%n",
-                        name, survey.calls().size(), fences, mustOpen ? "" : ", need not open again");
+                        name, survey.calls().size(), fences, survey.mustOpen() ? "" : ", need not open again");
                 assertThat(wrong).isEmpty();
+            }
+        }
+
+        private Survey survey() throws IOException {
+            try (TestReplay replay = new TestReplay(test)) {
+                SweptRun run = SweptRun.survey(replay);
+                boolean mustOpen = run.reopen().isEmpty() && !run.hasRefusedStart();
+                Optional<String> obstacle = run.thrown()
+                        .map(Throwable::toString)
+                        .or(() -> run.hasOtherThreads() ? Optional.of("several threads") : Optional.empty());
+                return new Survey(run.calls(), mustOpen, obstacle);
             }
         }
 
@@ -76,6 +84,9 @@ public final class EveryTestSweep implements InvocationInterceptor {
             try (TestReplay replay = new TestReplay(test)) {
                 SweptRun run =
                         assertTimeoutPreemptively(PATIENCE, () -> SweptRun.failing(call, replay), place::toString);
+                assertThat(run.hasHit())
+                        .as("the test repeats operation %d, at %s; it threw %s", call, place, run.thrown())
+                        .isTrue();
                 String what = "\n" + call + ", " + run.hit() + " at " + place + ": ";
                 if (!place.mayFail() && Tolerance.ALL.stream().noneMatch(each -> each.covers(run.hit()))) {
                     judge(run, place, what);

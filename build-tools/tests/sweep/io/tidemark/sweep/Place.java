@@ -19,12 +19,13 @@ record Place(List<String> frames) {
     }
 
     /**
-     * The scrubber passes over what it cannot read (decision 0007), the cleaner measures the free space again, and a broker can do without
-     * its ballast.
+     * The scrubber passes over what it cannot read (decision 0007), the cleaner measures the free space again, a log that was set
+     * aside is listed as unreadable, and a broker can do without its ballast.
      */
     boolean mayFail() {
         return isIn(LOG + "SegmentScrubber.")
                 || isIn(LOG + "cleaner.CopyRoom.measure:")
+                || isIn(LOG + "SetAsideLogs.describe:")
                 || isIn("io.tidemark.server.broker.Ballast.");
     }
 

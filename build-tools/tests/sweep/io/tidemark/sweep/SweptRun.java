@@ -174,6 +174,10 @@ public final class SweptRun {
         return hasRefusedStart;
     }
 
+    boolean hasHit() {
+        return !plan.hits().isEmpty();
+    }
+
     /** The operation that failed, as {@code operation path}. */
     String hit() {
         return plan.hits().get(0);

@@ -16,6 +16,7 @@ import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoops;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,7 +170,11 @@ final class ReplicaFetchTest {
                         if (method.getName().startsWith("read")) {
                             reads.add(name);
                         }
-                        return method.invoke(log, arguments);
+                        try {
+                            return method.invoke(log, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
                     }));
             broker.become(TestStates.led(name, 1, 1, 1, 1, 2));
             all[i] = entry(name, 0);
