@@ -97,8 +97,7 @@ final class ProducerReplay {
      */
     private void skipTo(long offset) {
         if (offset > nextOffset && offset <= view.startOffset()) {
-            producers.forgetPlainProducers();
-            producers.forgetOpenTransactions();
+            producers.onGap();
         }
         nextOffset = Math.max(nextOffset, offset);
     }

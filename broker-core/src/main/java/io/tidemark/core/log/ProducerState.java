@@ -103,9 +103,20 @@ final class ProducerState {
                 txn.firstOffset());
     }
 
-    /** False if the log knows the producer only from markers of one epoch, which have no sequence. */
-    boolean knowsSequence() {
-        return hadMore || !window.isEmpty();
+    /**
+     * Whether the log cannot tell the next sequence of that epoch: it knows the producer only from markers of the epoch, which have no
+     * sequence, or the epoch may have been used in a {@linkplain #onGap gap}.
+     */
+    boolean lacksSequenceIn(short batchEpoch) {
+        return !hadMore && window.isEmpty() && (batchEpoch == epoch || (batchEpoch > epoch && lastTimestampMs < 0));
+    }
+
+    /** The producer's last batches and markers may be missing. Until the next one, its epoch is only a lower bound. */
+    void onGap() {
+        window.clear();
+        hadMore = false;
+        lastTimestampMs = -1;
+        txn = txn.openAt(-1);
     }
 
     /** Sequence of the last record; -1 if nothing is remembered. */
@@ -172,13 +183,13 @@ final class ProducerState {
 
     /** A higher epoch fences the earlier ones, and sequences begin at 0 again; in the same epoch they go on. */
     void addControl(RecordBatch batch) {
-        silentSinceMs = NOT_SILENT;
-        lastTimestampMs = batch.maxTimestampMs();
         if (batch.producerEpoch() > epoch) {
+            hadMore = !lacksSequenceIn(batch.producerEpoch());
             epoch = batch.producerEpoch();
-            hadMore = true;
             window.clear();
         }
+        silentSinceMs = NOT_SILENT;
+        lastTimestampMs = batch.maxTimestampMs();
     }
 
     void add(RecordBatch batch) {

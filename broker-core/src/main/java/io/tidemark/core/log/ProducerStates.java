@@ -221,7 +221,7 @@ final class ProducerStates {
             return checkAgainst(batch, staged);
         }
         ProducerState known = byId.get(batch.producerId());
-        if (known == null || (!known.knowsSequence() && batch.producerEpoch() == known.epoch())) {
+        if (known == null || known.lacksSequenceIn(batch.producerEpoch())) {
             return checkUnknown(batch, unknown);
         }
         ProducerState.Written original = known.find(batch);
@@ -334,10 +334,10 @@ final class ProducerStates {
     }
 
     /**
-     * Evicts the producers without transactions, whose last batches may be missing: an outdated sequence would refuse their next ones.
-     * The others stay fenced, and by default their batches are fsynced before they are committed.
+     * Batches are missing, and an outdated sequence would refuse a producer's next one. Producers without transactions are evicted.
+     * The others stay fenced but lose their sequence, and their open transactions end without an outcome.
      */
-    void forgetPlainProducers() {
+    void onGap() {
         List<Long> gone = byId.values().stream()
                 .filter(state -> !state.hasMarker() && !state.hasOpenTransaction())
                 .map(ProducerState::producerId)
@@ -345,11 +345,7 @@ final class ProducerStates {
         gone.forEach(evicted::add);
         gone.forEach(byId::remove);
         share.set(byId.size());
-    }
-
-    /** Ends all open transactions without an outcome. */
-    void forgetOpenTransactions() {
-        byId.values().forEach(state -> state.txn(state.txn().openAt(-1)));
+        byId.values().forEach(ProducerState::onGap);
         unstable.clear();
     }
 

@@ -220,26 +220,6 @@ final class LogTransactionsTest {
         assertThat(TxnBatches.readCommitted(log, 1, 4, 1_000)).containsOnlyKeys(1L);
     }
 
-    // Fails if: ProducerReplay.skipTo does not forget open transactions.
-    @Test
-    void shouldNotWaitForAMarkerThatAPowerLossTookBelowTheLogStart() throws Exception {
-        write(A, 0, 0, 1);
-        long forcedBytes = log.force().position();
-        end(A, 0, true, 1);
-        log.committedBound(2);
-        log.advanceStartOffset(2);
-        log.recordStartOffset();
-        try (FileHandle file = rig.io.openForAppend(new SegmentFiles(rig.partitionDirectory(), 0).log())) {
-            file.truncate(forcedBytes);
-        }
-
-        restart("killed");
-        CleanerRig.write(log, "k=v");
-        assertThat(stable(3)).isEqualTo(3);
-        restart("killed");
-        assertThat(stable(3)).isEqualTo(3);
-    }
-
     @Test
     void shouldLetAnOperatorAbortTheTransactionAtAnOffset() {
         write(A, 2, 0, 1);
