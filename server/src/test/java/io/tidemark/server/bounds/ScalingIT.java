@@ -58,8 +58,11 @@ final class ScalingIT {
             await().atMost(PATIENCE).until(broker::isReady);
             Load oneRecord = (topic, size) -> produce(topic, Requests.batch(ProducerStamp.NONE, size));
             compare("bytes in a batch", 100_000, oneRecord);
-            // gRPC reuses its buffer for messages of up to 4 MiB, so larger ones allocate twice as much for each byte.
-            compare("bytes in a large batch", 5_000_000, oneRecord);
+            compare("bytes in a large batch", 1_500_000, oneRecord);
+            // Above ReceiveMemory.MAX_BYTES no buffer is reused, and ten times that is more than a request may hold.
+            for (int size : new int[] {17_000_000, 50_000_000}) {
+                assertThat(least(oneRecord, size).bytes()).as("%,d bytes", size).isLessThan(2L * size);
+            }
             compare(
                     "records in a batch",
                     10_000,
