@@ -13,9 +13,8 @@ final class SameOnKafka {
     /** The default of all libraries. */
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The words of kafkajs's network layer. A broker that refuses a login gives its own. */
-    private static final String LOST_CONNECTION =
-            "(Closed connection|Not connected|Connection (error|timeout)|Request .* timed out)";
+    /** The words of kafkajs's network layer. A timeout is not among them, since a broker that stalls logins causes one too. */
+    private static final String LOST_CONNECTION = "(Closed connection|Not connected|Connection error)";
 
     private record Rule(Predicate<ClientEvent> applies, String detail, String reason) {}
 

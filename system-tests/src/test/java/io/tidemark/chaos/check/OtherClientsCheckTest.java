@@ -85,6 +85,7 @@ final class OtherClientsCheckTest {
         "KAFKAJS, MEMBER, 1, poll: KafkaJSProtocolError UNKNOWN (not retriable), false",
         "KAFKAJS, MEMBER, 1, poll: KafkaJSSASLAuthenticationError SCRAM failed: Closed connection, true",
         "KAFKAJS, MEMBER, 1, poll: KafkaJSSASLAuthenticationError SCRAM failed: Authentication failed, false",
+        "KAFKAJS, MEMBER, 1, poll: KafkaJSSASLAuthenticationError SCRAM failed: Request Sasl timed out, false",
         "JAVA_OLD, TRANSACTIONAL, 1, commit: (retriable), false",
         "JAVA_OLD, TRANSACTIONAL, 59, abort: ProducerFencedException, false",
         "JAVA_OLD, TRANSACTIONAL, 60, abort: ProducerFencedException, true",
