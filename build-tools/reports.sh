@@ -3,8 +3,12 @@
 
 : "${root:?}"
 
-# begin_reports: the functions below read only the reports that are written from now on.
-begin_reports() { reports_since=$(now); }
+# begin_reports: the functions below read only the reports that are written from now on. Failsafe would judge a module in which no
+# test runs by the summary of an earlier run.
+begin_reports() {
+  reports_since=$(now)
+  rm -f "$root"/*/target/failsafe-reports/failsafe-summary.xml
+}
 
 # in_reports NAME COMMAND...: calls the command with the reports whose names match, if there are any.
 in_reports() {
