@@ -14,6 +14,9 @@ import java.util.TreeMap;
 final class LagCheck {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
+    /** An age is measured by the leader's clock, which the mix of faults slows by up to 5 %. */
+    private static final double SLOWEST_CLOCK = 0.95;
+
     private final Link link;
     private final KafkaModel source;
 
@@ -70,8 +73,8 @@ final class LagCheck {
     private void judge(CopiedLog log, MirrorStatus status) {
         int number = log.partition().partition();
         link.counts().add(MirrorCoverage.CLAIMS);
-        Map.Entry<Long, List<Long>> then =
-                ends.floorEntry(lookedNs - status.age().toNanos());
+        long ageNs = (long) (status.age().toNanos() / SLOWEST_CLOCK);
+        Map.Entry<Long, List<Long>> then = ends.floorEntry(lookedNs - ageNs);
         long lowest = (then == null ? ends : ends.tailMap(then.getKey()))
                 .values().stream()
                         .mapToLong(each -> number < each.size() ? each.get(number) : 0)
