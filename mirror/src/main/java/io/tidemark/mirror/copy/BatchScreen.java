@@ -166,7 +166,9 @@ final class BatchScreen {
     private boolean isCopyable(RecordBatch batch, int at) {
         int own = batch.partitionLeaderEpoch();
         if (own < Math.max(0, epoch)) {
-            return block("has leader epoch " + own + ", below the " + epoch + " before it");
+            // Without a topic id, this can be the first sign of another topic under the same name.
+            return block("has leader epoch " + own + ", below the " + epoch
+                    + " before it: the topic was created anew, or the source's log has falling epochs");
         }
         if (own > facts.ends().sourceEpoch()) {
             // KAFKA-18723

@@ -93,7 +93,7 @@ final class CopyTest {
     @CsvSource({
         "16, 1, message format 1",
         "8, 4, 'bytes, and the limit'",
-        "15, 0, 'leader epoch 0, below the 1'",
+        "15, 0, 'leader epoch 0, below the 1 before it: the topic was created anew, or'",
         "15, 2, later epoch",
         "64, 99, is corrupt",
         "7, 1, overlaps"
