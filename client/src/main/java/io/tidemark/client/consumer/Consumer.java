@@ -296,7 +296,10 @@ public final class Consumer implements AutoCloseable {
         return reader;
     }
 
-    /** Sets the position of an assigned partition, and clears the failure of the last poll. */
+    /**
+     * Sets the position of an assigned partition, and clears the failure of the last poll. To retry, seek to the present {@link #position}:
+     * a truncation below it is then still detected, unless a poll has thrown it already.
+     */
     public void seek(TopicPartition partition, long offset) {
         state.update(() -> {
             if (group != null && !state.buffer().isAssigned(partition)) {

@@ -122,6 +122,13 @@ final class FetchBuffer {
         assigned.put(partition, at(offset, topicId));
     }
 
+    /** As {@link #seek}, but the present position keeps its leader epoch, so that the leader still detects a truncation below it. */
+    void seekKeepingEpoch(TopicPartition partition, long offset) {
+        Assigned state = assigned.get(partition);
+        int epoch = state != null && state.readOffset == offset ? state.readEpoch : -1;
+        resume(partition, CommittedOffset.of(topicId(partition), offset, epoch));
+    }
+
     /** Reads the partition from its log start, unless it is assigned already. */
     void addFromStart(TopicPartition partition, String topicId) {
         if (!assigned.containsKey(partition)) {

@@ -5,7 +5,9 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -28,6 +30,8 @@ final class ReadState implements Fetcher.Sink {
     private final SortedMap<String, String> followed = new TreeMap<>();
     /** The last deletion that a poll has thrown, by topic. */
     private final SortedMap<String, TopicDeletedException> reported = new TreeMap<>();
+    /** The partitions whose truncation a poll has thrown, until their next seek. */
+    private final SortedSet<TopicPartition> truncated = new TreeSet<>();
     /** Of assigned partitions, as of their last fetch. */
     private final SortedMap<TopicPartition, Long> highWatermarks = new TreeMap<>();
 
@@ -87,6 +91,7 @@ final class ReadState implements Fetcher.Sink {
     void retain(Predicate<TopicPartition> kept) {
         buffer.retain(kept);
         highWatermarks.keySet().removeIf(kept.negate());
+        truncated.removeIf(kept.negate());
         failure = null;
         // The dropped records may have been why a leader was skipped.
         fetchSoon();
@@ -126,14 +131,20 @@ final class ReadState implements Fetcher.Sink {
         return List.copyOf(followed.keySet());
     }
 
-    /** The offset applies to a re-created topic only if a poll has already thrown the deletion. */
+    /**
+     * The offset applies to a re-created topic only if a poll has already thrown the deletion. Likewise, a seek to the present position
+     * passes over a truncation only if a poll has thrown it.
+     */
     void seek(TopicPartition partition, long offset) {
+        boolean wasTruncated = truncated.remove(partition);
         TopicDeletedException deletion = reported.get(partition.topic());
         if (deletion != null && deletion.topicId().equals(buffer.topicId(partition))) {
             buffer.seek(partition, offset, deletion.newTopicId());
             followed.replace(partition.topic(), deletion.topicId(), deletion.newTopicId());
-        } else {
+        } else if (wasTruncated) {
             buffer.seek(partition, offset);
+        } else {
+            buffer.seekKeepingEpoch(partition, offset);
         }
         failure = null;
     }
@@ -165,6 +176,8 @@ final class ReadState implements Fetcher.Sink {
             isFailureNew = false;
             if (broken instanceof TopicDeletedException deletion) {
                 reported.put(deletion.topic(), deletion);
+            } else if (broken instanceof LogTruncatedException truncation) {
+                truncated.add(truncation.partition());
             }
             throw broken;
         }
