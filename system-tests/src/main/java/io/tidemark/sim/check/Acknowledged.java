@@ -16,4 +16,13 @@ record Acknowledged(
         long offset,
         String value,
         @Nullable PartitionState confirmed,
-        @Nullable PartitionState atArrival) {}
+        @Nullable PartitionState atArrival) {
+
+    boolean isFor(TopicPartition other, long otherOffset, String otherValue) {
+        return partition.equals(other) && offset == otherOffset && value.equals(otherValue);
+    }
+
+    boolean isOverruledIn(Accountable committed) {
+        return confirmed != null && committed.isOverruled(confirmed.leaderEpoch());
+    }
+}

@@ -56,6 +56,10 @@ final class OwedRecords {
         return overruled.contains(record);
     }
 
+    boolean wasCommittedInVain(long offset, String value) {
+        return overruled.stream().anyMatch(record -> record.offset() == offset && value.equals(record.value()));
+    }
+
     /** The batch without its tombstones, and without the values that a tombstone has deleted, as far as those lie below the offset. */
     BatchMark undeleted(BatchMark batch, long endOffset) {
         List<RecordMark> left = new ArrayList<>(batch.records());

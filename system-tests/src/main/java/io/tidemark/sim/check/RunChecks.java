@@ -338,10 +338,17 @@ public final class RunChecks {
         return Objects.requireNonNull(accountable.get(partition)).records().wasCommittedInVain(record);
     }
 
-    /** Whether a disaster excuses that this record is gone. */
+    /** Whether a disaster excuses that this record is gone, or its leader took it after an unclean election had replaced that leader. */
     public boolean isExcused(TopicPartition partition, long offset, String value) {
         Accountable each = accountable.get(partition);
-        return each != null && each.isExcused(offset, value);
+        if (each == null) {
+            return false;
+        }
+        // A commit is seen only after its event, so the acknowledgements of this event count too.
+        return each.isExcused(offset, value)
+                || each.records().wasCommittedInVain(offset, value)
+                || acknowledged.stream()
+                        .anyMatch(answer -> answer.isFor(partition, offset, value) && answer.isOverruledIn(each));
     }
 
     /** How many batches were committed. */

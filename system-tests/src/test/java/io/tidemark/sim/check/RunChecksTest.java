@@ -127,18 +127,7 @@ final class RunChecksTest {
     /** The broker leads in the next leader epoch, alone; min ISR is 1. */
     private void lead() {
         leaderEpoch++;
-        PartitionState state = new PartitionState(
-                RecordedCluster.TOPIC_ID,
-                PARTITION,
-                BROKER,
-                leaderEpoch,
-                leaderEpoch,
-                List.of(1, 2, 3),
-                List.of(new Member(BROKER, 1)),
-                List.of(),
-                1,
-                1,
-                Movement.NONE);
+        PartitionState state = ledAlone(BROKER, leaderEpoch);
         recorded.state(state);
         Process now = Objects.requireNonNull(process);
         Log log = now.logs.open(PARTITION, RecordedCluster.TOPIC_ID, LogConfig.DEFAULTS);
@@ -147,6 +136,21 @@ final class RunChecksTest {
         Partition partition = new Partition(log, BROKER, () -> 1, settings, 0);
         partition.become(state, 0);
         now.partition = partition;
+    }
+
+    private static PartitionState ledAlone(int leader, int epoch) {
+        return new PartitionState(
+                RecordedCluster.TOPIC_ID,
+                PARTITION,
+                leader,
+                epoch,
+                epoch,
+                List.of(1, 2, 3),
+                List.of(new Member(leader, 1)),
+                List.of(),
+                1,
+                1,
+                Movement.NONE);
     }
 
     private void append(String value) {
@@ -239,6 +243,28 @@ final class RunChecksTest {
         checks.wiped(BROKER);
 
         assertThat(checks.excused()).isEqualTo(1);
+    }
+
+    // Fails if: RunChecks.isExcused knows only the records that were committed before the election
+    @Test
+    void shouldExcuseWhatALeaderAcknowledgesAfterAnUncleanElectionReplacedIt() {
+        RunChecks checks = checks(FlushMode.ASYNC);
+        append("m1");
+        checks.acknowledged(BROKER, PARTITION, 1, "m1", null);
+        assertThat(checks.isExcused(PARTITION, 1, "m1")).isFalse();
+        checks.afterEvent();
+        checks.allowUnclean(PARTITION.topic());
+        recorded.life(2, 1, 99);
+        recorded.state(ledAlone(2, 1));
+        checks.afterEvent();
+
+        append("m2");
+        checks.acknowledged(BROKER, PARTITION, 2, "m2", null);
+
+        assertThat(checks.isExcused(PARTITION, 2, "m2")).isTrue();
+        checks.afterEvent();
+        assertThat(checks.isExcused(PARTITION, 2, "m2")).isTrue();
+        assertThat(checks.isExcused(PARTITION, 2, "another")).isFalse();
     }
 
     // KAFKA-6834: what lies in front of the damage is there
