@@ -277,6 +277,11 @@ final class LoadCache {
         if (nowNs - pinsCheckedNs >= tick.toNanos()) {
             pinsCheckedNs = nowNs;
             residents.unpinAll(load -> nowNs - load.pinnedUntilNs >= 0);
+            // A follower's manifest is charged whether or not it fits. It must not take the reserve from the readers
+            // that wait.
+            if (residents.aheadAndManifestBytes() > aheadBytes) {
+                residents.unpinAll(load -> load.isAhead);
+            }
         }
     }
 

@@ -34,6 +34,15 @@ final class Residents {
         return loadingOrPinnedBytes + manifestBytes;
     }
 
+    /** The part of {@link #busyBytes} that is pinned read-ahead, or followers' manifests. */
+    long aheadAndManifestBytes() {
+        return manifestBytes
+                + pinned.stream()
+                        .filter(load -> load.isAhead)
+                        .mapToLong(load -> load.chargedBytes)
+                        .sum();
+    }
+
     /** Evicts what is idle to make room for a load. What does not fit even then is let in when it would be the only item. */
     boolean tryAdmit(Load load, long bytes) {
         if (loadingOrPinnedBytes > 0 && busyBytes() + bytes > capacityBytes) {

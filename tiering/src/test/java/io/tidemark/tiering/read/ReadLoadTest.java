@@ -164,6 +164,24 @@ final class ReadLoadTest {
     }
 
     @Test
+    void shouldNotHoldAReaderUpForReadAheadOnceAFollowersManifestTakesTheRestOfTheCache() {
+        ReadRig rig = new ReadRig(SEED, ReadRig.settings(BLOCK, 16 * BLOCK, UNLIMITED));
+        StoredPartition left = full(rig, 1, 64).commit(0);
+        PartitionReader reader = rig.readers.ofLeader(left.keys, left, () -> {});
+        for (long offset = 0; offset < 8 * 20; offset += 8) {
+            long block = offset;
+            rig.runUntil(() -> reader.read(ReadRig.at(block, BLOCK)) instanceof TierReader.Batches);
+        }
+        rig.scheduler.advance(ReadRig.LATENCY.multipliedBy(3));
+        StoredPartition followed = full(rig, 200, 1).commit(0);
+        PartitionReader follower = rig.readers.ofFollower(followed.keys, () -> {});
+
+        Duration took = rig.runUntil(() -> follower.read(ReadRig.at(0, BLOCK)) instanceof TierReader.Batches);
+
+        assertThat(took).isLessThan(LoadCache.PIN_OF_REST);
+    }
+
+    @Test
     void shouldReadBatchesThatAreLargerThanTheCache() {
         ReadRig rig = new ReadRig(SEED, ReadRig.settings(BLOCK, 8 * BLOCK, UNLIMITED));
         StoredPartition partition = full(rig, 1, 4)
