@@ -52,7 +52,7 @@ final class KafkaReader extends TxnReader {
         List<ConsumerFetch.Entry> entries =
                 List.of(new ConsumerFetch.Entry(topic.partition(), -1, from, -1, plan.maxBytes())
                         .inRack(client.site.racks().of(plan.id()), !failedAtFollower.remove(topic) && !isDetour));
-        int maxWaitMs = client.random.oneIn(4) ? MAX_WAIT_MS : 0;
+        int maxWaitMs = client.random.oneIn(4) && mayWaitAt(topic) ? MAX_WAIT_MS : 0;
         TxnClient.Server<Fetched> server = (host, reply) -> {
             FetchApi api = host.running().api().fetch();
             ConsumerFetch.Request request = new ConsumerFetch.Request(

@@ -43,6 +43,15 @@ abstract class TxnReader {
         isDraining = true;
     }
 
+    /** A real consumer asks for all topics at once. So in the end, a topic that is read must not hold up one that has records left. */
+    final boolean mayWaitAt(TxnTopic topic) {
+        return !isDraining || isBehind(topic) || logs.keySet().stream().noneMatch(this::isBehind);
+    }
+
+    final boolean isBehind(TxnTopic topic) {
+        return position(topic) < log(topic).endOffset();
+    }
+
     void seek(TxnTopic topic, long offset) {
         positions.put(topic, offset);
     }

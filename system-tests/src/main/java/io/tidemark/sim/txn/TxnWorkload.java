@@ -366,11 +366,11 @@ public final class TxnWorkload {
     private List<String> behind() {
         List<String> found = new ArrayList<>();
         for (TxnReader reader : readers) {
-            logs.forEach((topic, log) -> {
-                if (reader.position(topic) < log.endOffset()) {
+            for (TxnTopic topic : logs.keySet()) {
+                if (reader.isBehind(topic)) {
                     found.add(reader.plan.id() + " at " + reader.position(topic) + " of " + topic.text());
                 }
-            });
+            }
         }
         return found;
     }
