@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * What a new controller changes before its first election, because ZooKeeper was restored from a backup or may have been (I23).
@@ -145,16 +146,35 @@ public final class RestoreFence {
                 "");
     }
 
-    /** Drops the unfinished reassignments that contain an {@code outdated} move. */
+    /**
+     * Drops the unfinished reassignments that contain an {@code outdated} move. One that has begun on a partition that was elected
+     * earlier loses only that move: nothing else would end what it has begun.
+     */
     static void dropReassignments(ClusterDraft draft, Predicate<PartitionMove> outdated) {
         for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
-            if (!each.state().hasEnded() && each.spec().moves().stream().anyMatch(outdated)) {
+            List<PartitionMove> moves = each.spec().moves();
+            if (each.state().hasEnded() || moves.stream().noneMatch(outdated)) {
+                continue;
+            }
+            if (moves.stream().anyMatch(outdated.negate().and(move -> isMoving(draft, move)))) {
+                List<Reassignment.Mark> marks = IntStream.range(0, moves.size())
+                        .mapToObj(i -> outdated.test(moves.get(i))
+                                ? Reassignment.Mark.CANCELLED
+                                : each.marks().get(i))
+                        .toList();
+                draft.putReassignment(each.with(each.state(), marks));
+            } else {
                 draft.removeReassignment(each);
                 draft.notice(
                         Notice.Kind.REASSIGNMENT_ENDED,
                         "reassignment " + each.id() + " is dropped because ZooKeeper was restored");
             }
         }
+    }
+
+    private static boolean isMoving(ClusterDraft draft, PartitionMove move) {
+        PartitionState state = draft.partition(move.partition());
+        return state != null && !state.movement().equals(Movement.NONE);
     }
 
     /** A fenced partition on these replicas, with the topic, the epochs, the min ISR, the tier and the mirror state of {@code like}. */
