@@ -165,7 +165,8 @@ final class RegistryClient {
             response = http.send(request.build(), MAX_RESPONSE_BYTES);
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
-            throw failure(reason.startsWith("PKIX") ? "its certificate is not trusted; check --registry-ca" : reason);
+            // Newer JDKs put the name of the TLS alert before "PKIX path building failed".
+            throw failure(reason.contains("PKIX") ? "its certificate is not trusted; check --registry-ca" : reason);
         }
         JsonObject body = object(response);
         if (response.status() == HttpURLConnection.HTTP_OK) {
