@@ -18,6 +18,8 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -164,9 +166,7 @@ final class RegistryClient {
             }
             response = http.send(request.build(), MAX_RESPONSE_BYTES);
         } catch (IOException e) {
-            String reason = String.valueOf(e.getMessage());
-            // Newer JDKs put the name of the TLS alert before "PKIX path building failed".
-            throw failure(reason.contains("PKIX") ? "its certificate is not trusted; check --registry-ca" : reason);
+            throw failure(describe(e));
         }
         JsonObject body = object(response);
         if (response.status() == HttpURLConnection.HTTP_OK) {
@@ -175,6 +175,15 @@ final class RegistryClient {
             throw new SchemaException("the registry has no " + what);
         }
         throw failure("HTTP status " + response.status() + advice(response.status()));
+    }
+
+    private static String describe(IOException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
+                return "its certificate is not trusted; check --registry-ca";
+            }
+        }
+        return String.valueOf(failure.getMessage());
     }
 
     private String advice(int status) {
