@@ -50,8 +50,12 @@ final class WebServerTest {
 
     /** The whole response, in lower case. */
     private String send(String methodAndPath, String body, String... headers) throws IOException {
+        return sendLine(methodAndPath + " HTTP/1.1", body, headers);
+    }
+
+    private String sendLine(String requestLine, String body, String... headers) throws IOException {
         try (Socket socket = connect()) {
-            String request = methodAndPath + " HTTP/1.1\r\n" + String.join("\r\n", headers)
+            String request = requestLine + "\r\n" + String.join("\r\n", headers)
                     + "\r\nConnection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
@@ -74,7 +78,8 @@ final class WebServerTest {
                         send("GET /", "", host),
                         send("GET /wrong/console.js", "", host),
                         send("GET /secret/", "", "Host: site.test:" + port),
-                        send("GET /secret/", "", "Accept: */*"),
+                        // Newer JDKs refuse HTTP/1.1 without a Host themselves, but leave HTTP/1.0 to the guard.
+                        sendLine("GET /secret/ HTTP/1.0", "", "Accept: */*"),
                         send("POST /secret/change", "", host, "Origin: http://site.test")))
                 .allSatisfy(response ->
                         assertThat(response).startsWith("http/1.1 403").doesNotContain("secret"));
