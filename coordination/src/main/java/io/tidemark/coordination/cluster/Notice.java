@@ -30,7 +30,7 @@ public record Notice(Kind kind, String text) {
         REPLICA_DAMAGED,
         /** An operator began or altered a reassignment. */
         REASSIGNMENT_ORDERED,
-        /** A reassignment is completed or cancelled. */
+        /** A reassignment is completed or cancelled, or a restore has cancelled one of its moves. */
         REASSIGNMENT_ENDED,
         /** A new topic's name differs from another's only in '.' and '_': their metrics look alike. */
         TOPIC_NAMES_ALIKE,

@@ -153,6 +153,17 @@ public record Reassignment(
         return with(state, next);
     }
 
+    /** With those of the unfinished moves ended at once. Only for moves that have not begun, since nothing is reverted. */
+    Reassignment cancelled(Predicate<PartitionMove> outdated) {
+        List<Mark> next = new ArrayList<>(marks);
+        for (int index = 0; index < next.size(); index++) {
+            if (!next.get(index).hasEnded() && outdated.test(spec.moves().get(index))) {
+                next.set(index, Mark.CANCELLED);
+            }
+        }
+        return with(state, next);
+    }
+
     Reassignment blockedSince(long wallMs) {
         return new Reassignment(spec, acceptedAtMs, wallMs, state, marks, endNumber, chunks, version, note);
     }

@@ -48,7 +48,7 @@ final class RestoreElection {
                 .orElseThrow();
         List<Integer> replicas = assign(partition, Stream.concat(Stream.of(winner), ranked.stream()));
         if (!replicas.equals(partition.replicas())) {
-            RestoreFence.dropReassignments(draft, move -> move.partition().equals(partition.partition()));
+            cancelMove(draft, partition.partition());
         }
         int used = round.answers().values().stream()
                 .mapToInt(log -> Math.max(LogRank.highestEpoch(log), log.epochCeiling()))
@@ -67,6 +67,23 @@ final class RestoreElection {
                 partition.partition() + ": after the restore, broker " + winner + " leads replicas " + replicas
                         + " with the longest log of " + round.answers());
         return added.isPresent();
+    }
+
+    /**
+     * A move that was ordered while the partition was fenced has not begun, and its origin is outdated now. The rest of its
+     * reassignment goes on: it may have begun on partitions that were elected earlier, and nothing else would end those moves.
+     */
+    private static void cancelMove(ClusterDraft draft, TopicPartition partition) {
+        for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
+            Reassignment rest = each.cancelled(move -> move.partition().equals(partition));
+            if (!rest.equals(each)) {
+                draft.putReassignment(rest);
+                draft.notice(
+                        Notice.Kind.REASSIGNMENT_ENDED,
+                        "reassignment " + each.id() + " does not move " + partition
+                                + ", because the election after the restore has changed its replicas");
+            }
+        }
     }
 
     /** As many of the first candidates as the partition has replicas; those that are assigned already keep their order. */

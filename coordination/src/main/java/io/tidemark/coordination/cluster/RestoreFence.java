@@ -6,7 +6,6 @@ import io.tidemark.model.ClusterMark;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
-import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
@@ -16,8 +15,6 @@ import io.tidemark.model.internal.CleanupPause;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * What a new controller changes before its first election, because ZooKeeper was restored from a backup or may have been (I23).
@@ -108,7 +105,7 @@ public final class RestoreFence {
             draft.putPolicy(CleanupPause.addedTo(draft.policy()));
         }
         EmptiedBrokers.onRestore(draft, reported);
-        dropReassignments(draft, move -> true);
+        dropReassignments(draft);
         if (reported.nextProducerId() > draft.producerIds().nextId()) {
             draft.putProducerIds(NO_BROKER, reported.nextProducerId());
         }
@@ -146,35 +143,15 @@ public final class RestoreFence {
                 "");
     }
 
-    /**
-     * Drops the unfinished reassignments that contain an {@code outdated} move. One that has begun on a partition that was elected
-     * earlier loses only that move: nothing else would end what it has begun.
-     */
-    static void dropReassignments(ClusterDraft draft, Predicate<PartitionMove> outdated) {
+    private static void dropReassignments(ClusterDraft draft) {
         for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
-            List<PartitionMove> moves = each.spec().moves();
-            if (each.state().hasEnded() || moves.stream().noneMatch(outdated)) {
-                continue;
-            }
-            if (moves.stream().anyMatch(outdated.negate().and(move -> isMoving(draft, move)))) {
-                List<Reassignment.Mark> marks = IntStream.range(0, moves.size())
-                        .mapToObj(i -> outdated.test(moves.get(i))
-                                ? Reassignment.Mark.CANCELLED
-                                : each.marks().get(i))
-                        .toList();
-                draft.putReassignment(each.with(each.state(), marks));
-            } else {
+            if (!each.state().hasEnded()) {
                 draft.removeReassignment(each);
                 draft.notice(
                         Notice.Kind.REASSIGNMENT_ENDED,
                         "reassignment " + each.id() + " is dropped because ZooKeeper was restored");
             }
         }
-    }
-
-    private static boolean isMoving(ClusterDraft draft, PartitionMove move) {
-        PartitionState state = draft.partition(move.partition());
-        return state != null && !state.movement().equals(Movement.NONE);
     }
 
     /** A fenced partition on these replicas, with the topic, the epochs, the min ISR, the tier and the mirror state of {@code like}. */

@@ -15,9 +15,11 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TierState;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,6 +39,7 @@ final class RestoreElectionTest {
     private final ClusterFixture backup = ClusterFixture.withTopic(3, 1, "unclean.leader.election.enable=true");
     private final SortedMap<Integer, SortedMap<TopicPartition, LogEnd>> disks = new TreeMap<>();
     private final SortedMap<Integer, BrokerRegistration> nodes = new TreeMap<>();
+    private final List<Notice> notices = new ArrayList<>();
     private ClusterState state;
 
     @Test
@@ -211,6 +214,32 @@ final class RestoreElectionTest {
     }
 
     @Test
+    void shouldCancelOnlyTheMoveWhoseOriginAnElectionChanges() {
+        TopicPartition other = new TopicPartition("u", 0);
+        TopicId otherId = new TopicId(8, 8);
+        backup.on(
+                new ClusterEvent.TopicCreationRequested(TOKEN, new TopicSpec("u", 1, 3, new TreeMap<>()), otherId, 0));
+        hold(4, PARTITION, 2, 50);
+        restore(new ClusterMark(0, 0, 0, 0, new TreeSet<>(List.of(4))));
+        start(1, 2, 4);
+        List<PartitionMove> moves = List.of(shrinking(PARTITION), shrinking(other));
+        on(new ClusterEvent.ReassignmentRequested(
+                TOKEN, new ReassignmentSpec("shrink", "test", 0, 2, moves), 0, Effect.APPLIED));
+
+        start(3);
+        for (int step = 0; step < 2; step++) {
+            on(new ClusterEvent.ReassignmentsDue(0));
+        }
+
+        assertThat(partition(PARTITION).replicas()).containsExactly(1, 2, 4);
+        assertThat(partition(PARTITION).movement()).isEqualTo(Movement.NONE);
+        assertThat(partition(other).movement().isUnderWay()).isTrue();
+        assertThat(state.reassignments().get("shrink").marks())
+                .containsExactly(Reassignment.Mark.CANCELLED, Reassignment.Mark.OPEN);
+        assertThat(notices).anyMatch(notice -> notice.text().startsWith("reassignment shrink does not move t-0"));
+    }
+
+    @Test
     void shouldLetAnOperatorElectAmongTheLiveBrokersWhenAllReplicasAreGone() {
         hold(4, PARTITION, 2, 50);
         restore(ClusterMark.NONE);
@@ -220,6 +249,11 @@ final class RestoreElectionTest {
                 TOKEN, ElectionType.UNCLEAN, new TreeSet<>(List.of(PARTITION)), Effect.APPLIED));
 
         assertThat(partition(PARTITION).leader()).isEqualTo(4);
+    }
+
+    private PartitionMove shrinking(TopicPartition name) {
+        PartitionState now = partition(name);
+        return new PartitionMove(now.topicId(), name, now.partitionEpoch(), now.replicas(), List.of(1, 2));
     }
 
     private void hold(int brokerId, TopicPartition partition, int lastEpoch, long endOffset) {
@@ -249,6 +283,7 @@ final class RestoreElectionTest {
     private Decision on(ClusterEvent event) {
         Decision decision = new ClusterMachine(ClusterFixture.settings()).decide(state, event);
         state = decision.next();
+        notices.addAll(decision.notices());
         for (Command.Identify asked : ClusterFixture.all(decision, Command.Identify.class)) {
             on(new ClusterEvent.IdentifyAnswered(asked.at().id(), asked.at().brokerEpoch(), OptionalLong.empty()));
         }
