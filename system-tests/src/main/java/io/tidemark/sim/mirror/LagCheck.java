@@ -3,6 +3,7 @@ package io.tidemark.sim.mirror;
 import io.tidemark.model.mirror.MirrorStatus;
 import io.tidemark.sim.excuse.Excuse;
 import io.tidemark.sim.mirror.kafka.KafkaModel;
+import io.tidemark.sim.plan.FaultMix;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,8 @@ import java.util.TreeMap;
 final class LagCheck {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
-    /** An age is measured by the leader's clock, which the mix of faults slows by up to 5 %. */
-    private static final double SLOWEST_CLOCK = 0.95;
+    /** An age is measured by the leader's clock, which the mix of faults may slow. */
+    private static final double SLOWEST_CLOCK = 1 - FaultMix.MOST_DRIFT_PPM / 1e6;
 
     private final Link link;
     private final KafkaModel source;

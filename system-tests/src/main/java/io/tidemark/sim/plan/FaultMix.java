@@ -19,6 +19,9 @@ import java.util.function.Function;
  * events, and most of those of a long one are idle.
  */
 public final class FaultMix {
+    /** Millionths by which a clock runs fast or slow, at most. */
+    public static final int MOST_DRIFT_PPM = 50_000;
+
     private static final int LEAST_PAUSE_MS = 50;
     private static final int LONGEST_PAUSE_MS = 300;
     private static final int EPISODE_ONE_IN = 5;
@@ -28,7 +31,6 @@ public final class FaultMix {
     private static final int SLOW_IO_ONE_IN = 4;
     private static final int LATEST_COPY_MS = 2_000;
     private static final int LONGEST_DELAY_MS = 600;
-    private static final int MOST_DRIFT_PPM = 50_000;
     private static final int FARTHEST_JUMP_MS = 10_000;
     private static final int SMALL_SEGMENT_BYTES = 1_024;
     private static final int MOST_FILE_CALLS = 40;
