@@ -87,7 +87,7 @@ public final class RandomRun {
                 records,
                 cluster.acked().all().size(),
                 blackouts,
-                cluster.checks().excused(),
+                cluster.checks().durability().excused(),
                 world.events(),
                 world.digest());
     }

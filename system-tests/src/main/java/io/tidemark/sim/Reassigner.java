@@ -184,7 +184,7 @@ public final class Reassigner {
         return process.replication().throttle().bytesPerSecond() != 0
                 || (!state.isReplica(host.id())
                         && logs.find(state.partition()).isPresent()
-                        && !cluster.checks().wasRestored());
+                        && !cluster.checks().durability().wasRestored());
     }
 
     private Stream<PartitionState> recorded() {

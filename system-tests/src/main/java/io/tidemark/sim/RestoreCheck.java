@@ -80,7 +80,7 @@ final class RestoreCheck {
     private void checkWitness(int id, SimDisk disk) {
         if (cluster.machine(id).disk().equals(disk) && isRegistered(id)) {
             if (!hasWitnessReturned) {
-                cluster.checks().witnessRuns();
+                cluster.checks().durability().witnessRuns();
             }
             hasWitnessReturned = true;
             if (!isAnnounced) {

@@ -194,13 +194,13 @@ public final class SimCluster {
     /** The machine loses power: what was not forced may be gone. */
     public void powerLoss(int id) {
         host(id).powerLoss();
-        checks.powerLost(id);
+        checks.durability().powerLost(id);
     }
 
     /** The process dies, and its disk is empty. */
     public void wipe(int id) {
         host(id).wipe();
-        checks.wiped(id);
+        checks.durability().wiped(id);
     }
 
     /** One bit of a sealed segment of the broker's replica turns over; empty if it has none with anything in it. */
@@ -211,7 +211,7 @@ public final class SimCluster {
     /** The same for any partition. */
     public Optional<FlippedBit> flipBit(int id, TopicPartition partition) {
         Optional<FlippedBit> flipped = host(id).flipBit(partition, cleanup(partition));
-        flipped.ifPresent(bit -> checks.damaged(id, partition, bit.batchOffset()));
+        flipped.ifPresent(bit -> checks.durability().damaged(id, partition, bit.batchOffset()));
         return flipped;
     }
 

@@ -94,7 +94,7 @@ public final class SimZooKeeperBackups {
     public void restore() {
         goBack();
         cluster.checks().restored(cluster.world().epochFloor());
-        cluster.checks().unannounced(witnesses.disks().keySet());
+        cluster.checks().durability().unannounced(witnesses.disks().keySet());
     }
 
     /** Whether the operator has repeated the settings, and retention and compaction are not paused. */

@@ -18,7 +18,7 @@ public final class TimeSearches {
         cluster.leader().ifPresent(id -> {
             Partition leader = cluster.partitionOf(id).orElseThrow();
             cluster.machine(id).running().threads().enter(() -> {
-                for (BatchMark batch : cluster.checks().committed(SimCluster.PARTITION, 0)) {
+                for (BatchMark batch : cluster.checks().durability().committed(SimCluster.PARTITION, 0)) {
                     batch.details().timestampsMs().forEach(timeMs -> search(id, leader, timeMs));
                 }
             });

@@ -163,7 +163,7 @@ public final class Fleet {
         host.gauge().resize(0);
         if (host.isAway()) {
             if (plan.seed() % 2 == 0
-                    && !cluster.checks().wasRestored()
+                    && !cluster.checks().durability().wasRestored()
                     && checks.stored().states().values().stream().noneMatch(state -> state.isReplica(host.id()))) {
                 cluster.wipe(host.id());
             }

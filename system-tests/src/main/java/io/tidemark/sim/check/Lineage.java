@@ -33,10 +33,10 @@ public final class Lineage {
 
     /** Reports what has happened since the last call, in order, and returns whether anything has. */
     public boolean follow(Consumer<Loss> onLoss, Consumer<BatchMark> onCommitted) {
-        List<BatchMark> batches = cluster.committed(partition, seen);
+        List<BatchMark> batches = cluster.durability().committed(partition, seen);
         for (BatchMark batch : batches) {
             seen++;
-            if (!cluster.isIntact(partition)) {
+            if (!cluster.durability().isIntact(partition)) {
                 continueAt(batch.baseOffset(), onLoss);
                 between(batch.baseOffset(), batch.lastOffset() + 1).forEach(old -> latest.remove(old.baseOffset()));
             }
@@ -49,7 +49,7 @@ public final class Lineage {
 
     /** The log ends at that offset. Reports a loss if that is news, and a disaster explains it. */
     public void continueAt(long offset, Consumer<Loss> onLoss) {
-        if (offset != end && !cluster.isIntact(partition)) {
+        if (offset != end && !cluster.durability().isIntact(partition)) {
             List<BatchMark> kept = latest.values().stream()
                     .filter(batch -> batch.lastOffset() < offset)
                     .toList();

@@ -101,7 +101,7 @@ public final class OffsetsLog {
     private void findOlderRecords(int brokerId, int leaderEpoch) {
         SortedMap<RecordKey, Value> values = lostKeys.isEmpty() || leaderEpoch <= searchedEpoch
                 ? null
-                : replayDisk(brokerId, cluster.checks().committedEnd(partition));
+                : replayDisk(brokerId, cluster.checks().durability().committedEnd(partition));
         if (values == null) {
             return;
         }
@@ -169,8 +169,8 @@ public final class OffsetsLog {
         }
         process.broker().groups().committedState(partition.partition()).ifPresent(shard -> {
             compared.put(brokerId, now);
-            boolean isCurrent =
-                    now.equals(new Compared(lastEpoch, cluster.checks().committedEnd(partition)));
+            boolean isCurrent = now.equals(
+                    new Compared(lastEpoch, cluster.checks().durability().committedEnd(partition)));
             if (isCurrent) {
                 resumeFromDisk(brokerId);
             }

@@ -59,7 +59,7 @@ final class SimGroup {
 
     /** Delivers the committed records from that offset on, and returns the next position. */
     long read(TopicPartition partition, long from) {
-        long end = Math.max(from, cluster.committedEnd(partition));
+        long end = Math.max(from, cluster.durability().committedEnd(partition));
         delivered.computeIfAbsent(partition, unseen -> new BitSet()).set((int) from, (int) end);
         return end;
     }
@@ -123,7 +123,8 @@ final class SimGroup {
     /** The partitions with a committed record that no member has read. */
     List<TopicPartition> undelivered() {
         return partitions().stream()
-                .filter(each -> delivered.getOrDefault(each, new BitSet()).nextClearBit(0) < cluster.committedEnd(each))
+                .filter(each -> delivered.getOrDefault(each, new BitSet()).nextClearBit(0)
+                        < cluster.durability().committedEnd(each))
                 .toList();
     }
 }

@@ -72,7 +72,7 @@ final class ClusterSource implements Source {
     void takeOver(List<CopiedLog> logs) {
         for (CopiedLog log : logs) {
             Partition leader = log.leader().orElseThrow();
-            List<BatchMark> committed = cluster.checks().committed(log.partition(), 0);
+            List<BatchMark> committed = cluster.checks().durability().committed(log.partition(), 0);
             long start = Math.min(log.history().startOffset(), leader.view().highWatermark());
             log.history().takenOver(topicId(), committed, log::isOwn);
             log.history().trimmed(Math.max(start, leader.tier().logStartOffset()));
@@ -97,7 +97,7 @@ final class ClusterSource implements Source {
         for (int number = 0; number < histories.size() && !isOver; number++) {
             SourceHistory history = histories.get(number);
             TopicPartition partition = new TopicPartition(TOPIC, number);
-            List<BatchMark> more = cluster.checks().committed(partition, seen.getOrDefault(number, 0));
+            List<BatchMark> more = cluster.checks().durability().committed(partition, seen.getOrDefault(number, 0));
             seen.merge(number, more.size(), Integer::sum);
             for (BatchMark batch : more) {
                 history.committed(batch);
@@ -105,7 +105,7 @@ final class ClusterSource implements Source {
                     history.superseded(batch);
                 }
             }
-            if (cluster.checks().excused() > 0) {
+            if (cluster.checks().durability().excused() > 0) {
                 cluster.currentLeader(partition)
                         .ifPresent(
                                 leader -> history.truncated(leader.log().end().offset()));

@@ -117,7 +117,7 @@ final class CopiedLog {
     /** The original of the last of them that has records. */
     Optional<Batch> lastCopied() {
         long end = copiedEnd();
-        return cluster.checks().committed(partition, 0).stream()
+        return cluster.checks().durability().committed(partition, 0).stream()
                 .filter(batch -> !isOwn(batch.epoch()) && !batch.records().isEmpty() && batch.lastOffset() < end)
                 .reduce((earlier, later) ->
                         earlier.baseOffset() > later.lastOffset() && leaderHas(earlier) ? earlier : later)
@@ -139,7 +139,7 @@ final class CopiedLog {
 
     /** Whether a copied batch that reaches that position was ever committed here. */
     boolean hasCopiedUpTo(long position) {
-        return cluster.checks().committed(partition, 0).stream()
+        return cluster.checks().durability().committed(partition, 0).stream()
                 .anyMatch(batch -> !isOwn(batch.epoch()) && batch.lastOffset() + 1 >= position);
     }
 
@@ -150,7 +150,7 @@ final class CopiedLog {
 
     /** Whether one of these records is not in the batch that was last committed here at its offset. */
     boolean hasReplacedAny(List<RecordMark> records) {
-        List<BatchMark> committed = cluster.checks().committed(partition, 0);
+        List<BatchMark> committed = cluster.checks().durability().committed(partition, 0);
         return records.stream()
                 .anyMatch(record -> committed.stream()
                         .filter(batch -> batch.baseOffset() <= record.offset() && record.offset() <= batch.lastOffset())
@@ -161,7 +161,7 @@ final class CopiedLog {
 
     /** Whether no disaster has taken a committed batch. */
     boolean isIntact() {
-        return cluster.checks().isIntact(partition);
+        return cluster.checks().durability().isIntact(partition);
     }
 
     /** Whether a record with that key was committed after the switch. */
@@ -171,7 +171,7 @@ final class CopiedLog {
 
     /** All that was ever committed after the switch. */
     List<RecordMark> ownRecords() {
-        return cluster.checks().committed(partition, 0).stream()
+        return cluster.checks().durability().committed(partition, 0).stream()
                 .filter(batch -> isOwn(batch.epoch()))
                 .flatMap(batch -> batch.records().stream())
                 .toList();
@@ -179,7 +179,8 @@ final class CopiedLog {
 
     /** All that was ever committed here. */
     Stream<RecordMark> committedRecords() {
-        return cluster.checks().committed(partition, 0).stream().flatMap(batch -> batch.records().stream());
+        return cluster.checks().durability().committed(partition, 0).stream()
+                .flatMap(batch -> batch.records().stream());
     }
 
     /** The records below it may be deleted here. */

@@ -49,7 +49,7 @@ final class Link {
         this.counts = counts;
         this.clientHistory = clientHistory;
         cluster.world().afterEach(this::afterEvent);
-        cluster.checks().compactedElsewhere(this::mayBeGone);
+        cluster.checks().durability().compactedElsewhere(this::mayBeGone);
     }
 
     private boolean mayBeGone(TopicPartition partition, RecordMark record) {

@@ -134,7 +134,7 @@ final class LinkOperator {
     /** Whether it was told to, or has had to after a restore of ZooKeeper. */
     boolean mayHaveFailedOver() {
         return cutOver == MirrorFault.Action.FAILOVER
-                || (link.wasSwitched() && cluster.checks().wasRestored());
+                || (link.wasSwitched() && cluster.checks().durability().wasRestored());
     }
 
     /** What it still has to do. */

@@ -31,7 +31,7 @@ final class MissingRecords {
         // A mirror that still copies gets again what a disaster has taken.
         this.notOwed = log.isIntact() || log.copies()
                 ? List.of()
-                : log.cluster().checks().notOwed(log.partition());
+                : log.cluster().checks().durability().notOwed(log.partition());
     }
 
     CopiedLog log() {

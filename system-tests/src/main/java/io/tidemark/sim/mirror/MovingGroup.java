@@ -236,7 +236,9 @@ final class MovingGroup {
     }
 
     private boolean areOffsetsKept() {
-        return !cluster.checks().excusesLoss(SimCluster.offsetsOf(SourceGroup.NAME), Excuse.LOST_COPIED_OFFSETS);
+        return !cluster.checks()
+                .durability()
+                .excusesLoss(SimCluster.offsetsOf(SourceGroup.NAME), Excuse.LOST_COPIED_OFFSETS);
     }
 
     private boolean mayResumeElsewhere(long offsetAtSource) {

@@ -27,7 +27,7 @@ enum StopCause {
 
     private boolean hasStruck(Link link, CopiedLog log) {
         return switch (this) {
-            case RESTORE -> link.cluster().checks().wasRestored();
+            case RESTORE -> link.cluster().checks().durability().wasRestored();
             case DELETED_TOPIC -> log.history().wasDeleted();
             case LOST_RECORDS -> log.history().hasLost();
             case EXPIRED_TOMBSTONES -> log.isCompacted() && link.expiresTombstones();

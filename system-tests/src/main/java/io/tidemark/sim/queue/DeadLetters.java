@@ -26,7 +26,7 @@ record DeadLetters(SimCluster cluster) {
     /** All that were ever committed for that offset. */
     List<RecordMark> of(TopicPartition source, long offset) {
         String key = source + "@" + offset;
-        return cluster.checks().committed(SimQueue.DEAD_LETTERS, 0).stream()
+        return cluster.checks().durability().committed(SimQueue.DEAD_LETTERS, 0).stream()
                 .flatMap(batch -> batch.records().stream())
                 .filter(letter -> key.equals(letter.key()))
                 .toList();

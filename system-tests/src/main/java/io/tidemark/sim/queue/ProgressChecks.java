@@ -185,9 +185,9 @@ final class ProgressChecks {
     private boolean isOfDeposedLeader(long offset) {
         RunChecks cluster = queue.cluster.checks();
         return queue.compacted.contains(log.partition.topic())
-                && cluster.notOwed(log.partition).stream()
-                        .anyMatch(record ->
-                                record.offset() == offset && cluster.wasCommittedInVain(log.partition, record))
+                && cluster.durability().notOwed(log.partition).stream()
+                        .anyMatch(record -> record.offset() == offset
+                                && cluster.durability().wasCommittedInVain(log.partition, record))
                 && log.excusesTruncation(offset);
     }
 
@@ -219,7 +219,7 @@ final class ProgressChecks {
 
     /** A state from before a truncation can lie beyond the new records, until a member makes their leader claim it. */
     private boolean awaitsClaim() {
-        return !queue.cluster.checks().isIntact(log.partition)
+        return !queue.cluster.checks().durability().isIntact(log.partition)
                 && log.remaining().stream()
                         .anyMatch(batch -> batch.epoch() > savedInEpoch
                                 && firstSkipped(batch).isPresent());

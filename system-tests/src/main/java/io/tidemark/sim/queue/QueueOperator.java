@@ -73,7 +73,7 @@ final class QueueOperator {
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
         for (TopicPartition partition : List.of(SimCluster.PARTITION, random.pick(queue.partitions()))) {
             offsets.put(partition, (long)
-                    random.nextInt(1 + (int) queue.cluster.checks().committedEnd(partition)));
+                    random.nextInt(1 + (int) queue.cluster.checks().durability().committedEnd(partition)));
         }
         offsets.forEach((partition, offset) -> checks.of(partition).sought.add(offset));
         calls.askCoordinator(token -> new ShareRequest.Seek(token, SimQueue.NAME, offsets), response -> {

@@ -32,7 +32,7 @@ final class SourceLog {
     }
 
     void follow() {
-        batches.addAll(cluster.committed(partition, batches.size()));
+        batches.addAll(cluster.durability().committed(partition, batches.size()));
         for (ReplicaMirror mirror : cluster.mirrors().of(partition)) {
             if (mirror.leads()) {
                 queue.cluster
@@ -51,7 +51,7 @@ final class SourceLog {
     /** What the leader has on its disk, and before that the batches that it has evicted or deleted and that no loss may have taken. */
     List<BatchMark> remaining() {
         Log local = queue.cluster.currentLeader(partition).orElseThrow().log();
-        List<RecordMark> notOwed = cluster.notOwed(partition);
+        List<RecordMark> notOwed = cluster.durability().notOwed(partition);
         Stream<BatchMark> earlier = batches.stream()
                 .filter(batch -> batch.lastOffset() < local.startOffset())
                 .filter(batch -> batch.records().stream().noneMatch(notOwed::contains));
@@ -60,8 +60,10 @@ final class SourceLog {
 
     /** Whether the log has lost a committed record at or below the offset; if so, the run uses the excuse. */
     boolean excusesTruncation(long offset) {
-        if (offset < lowestLost && !cluster.isIntact(partition)) {
-            cluster.notOwed(partition).forEach(record -> lowestLost = Math.min(lowestLost, record.offset()));
+        if (offset < lowestLost && !cluster.durability().isIntact(partition)) {
+            cluster.durability()
+                    .notOwed(partition)
+                    .forEach(record -> lowestLost = Math.min(lowestLost, record.offset()));
         }
         return cluster.excuses().useIf(Excuse.TRUNCATED_QUEUE, offset >= lowestLost);
     }
@@ -72,7 +74,7 @@ final class SourceLog {
                 .filter(batch -> batch.records().contains(record) && !isMarker(batch))
                 .anyMatch(batch ->
                         batch.transaction() == null || !queue.settings.readsCommitted() || hasOutcome(batch, true));
-        if (!isDeliverable && !cluster.wasCommittedInVain(partition, record)) {
+        if (!isDeliverable && !cluster.durability().wasCommittedInVain(partition, record)) {
             throw QueueRule.W6.violation("offset " + record.offset() + " of " + partition
                     + " is delivered, but is a marker or not committed");
         }
@@ -94,7 +96,7 @@ final class SourceLog {
                 && (hasOutcome(batch, false)
                         || Stream.concat(
                                         batches.stream().flatMap(each -> each.records().stream()),
-                                        cluster.notOwed(partition).stream())
+                                        cluster.durability().notOwed(partition).stream())
                                 .anyMatch(later -> later.offset() > offset && Objects.equals(later.key(), key)));
     }
 
@@ -115,7 +117,7 @@ final class SourceLog {
                     && later.baseOffset() > batch.lastOffset();
             if (ends && Objects.requireNonNull(marker).commit() == isCommit) {
                 return true;
-            } else if (ends && !cluster.notOwed(partition).containsAll(later.records())) {
+            } else if (ends && !cluster.durability().notOwed(partition).containsAll(later.records())) {
                 return false;
             }
         }

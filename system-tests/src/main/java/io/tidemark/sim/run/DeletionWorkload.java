@@ -101,7 +101,7 @@ final class DeletionWorkload {
     }
 
     private void configure() {
-        cluster.checks().expectForgetting();
+        cluster.checks().durability().expectForgetting();
         for (SimHost host : cluster.hosts().values()) {
             host.configure("log.cleaner.delete.retention.ms", deletions.keptMs());
             host.configure("log.cleaner.replica.wait.max.ms", deletions.waitMs());
@@ -232,7 +232,7 @@ final class DeletionWorkload {
     private void checkReplicas() {
         RunChecks checks = cluster.checks();
         for (TopicPartition partition : checks.partitions()) {
-            if (checks.isIntact(partition) && !checks.wasRestored()) {
+            if (checks.durability().isIntact(partition) && !checks.durability().wasRestored()) {
                 cluster.brokerIds()
                         .forEach(id -> cluster.partitionOf(id, partition).ifPresent(replica -> check(id, replica)));
             }

@@ -119,18 +119,18 @@ final class FollowerReadCheck implements Racks.Observer {
         }
         records += given.records.size();
         Committed known = committed.computeIfAbsent(given.partition, unseen -> new Committed());
-        for (BatchMark batch : cluster.checks().committed(given.partition, known.batches)) {
+        for (BatchMark batch : cluster.checks().durability().committed(given.partition, known.batches)) {
             known.batches++;
             known.endOffset = Math.max(known.endOffset, batch.lastOffset() + 1);
             known.records.addAll(batch.records());
         }
         for (RecordMark record : given.records) {
             // A mirror's leader may have copied the batch again, after the source compacted it.
-            boolean isEarlierCopy =
-                    record.offset() < known.endOffset && cluster.checks().isCompactedElsewhere(given.partition, record);
+            boolean isEarlierCopy = record.offset() < known.endOffset
+                    && cluster.checks().durability().isCompactedElsewhere(given.partition, record);
             if (!known.records.contains(record)
                     && !isEarlierCopy
-                    && !cluster.checks().wasCommittedInVain(given.partition, record)) {
+                    && !cluster.checks().durability().wasCommittedInVain(given.partition, record)) {
                 throw new Violation(COMMITTED, "F1: " + who + " gives " + record + ", which is not committed");
             }
         }

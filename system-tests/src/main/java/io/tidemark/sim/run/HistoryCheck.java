@@ -18,7 +18,8 @@ final class HistoryCheck {
         LostValues lost = new LostValues();
         checks.partitions().stream()
                 .filter(partition -> partition.topic().equals(SimCluster.PARTITION.topic()))
-                .forEach(partition -> checks.notInHistory(partition)
+                .forEach(partition -> checks.durability()
+                        .notInHistory(partition)
                         .forEach(record -> lost.add(
                                 partition.partition(),
                                 record.offset(),

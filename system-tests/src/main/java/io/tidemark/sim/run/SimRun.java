@@ -361,7 +361,7 @@ public final class SimRun {
                 striker.cuts(),
                 striker.others(),
                 cluster.leaderChanges(),
-                cluster.checks().excused(),
+                cluster.checks().durability().excused(),
                 isHistoryJudged ? 0 : 1,
                 judged,
                 groups.counts(),

@@ -120,7 +120,7 @@ public final class TierWorkload {
 
     /** After a restore of ZooKeeper, lets time pass in a healed cluster until each leader continues its tier, if need be by the runbook. */
     public void reattach(BooleanSupplier isHopeless) {
-        if (!cluster.checks().wasRestored()) {
+        if (!cluster.checks().durability().wasRestored()) {
             return;
         }
         List<TierOperator> operators = checks.logs().stream()
@@ -188,7 +188,7 @@ public final class TierWorkload {
         for (TieredLog log : checks.logs()) {
             // The last reader of the history has read the others.
             if (log.recorded() != null
-                    && !(cluster.checks().isIntact(log.partition())
+                    && !(cluster.checks().durability().isIntact(log.partition())
                             && log.partition().topic().equals(SimCluster.PARTITION.topic()))) {
                 readAll(log, probe);
             }
@@ -248,7 +248,7 @@ public final class TierWorkload {
             return;
         }
         if (!plan.retention().equals(TierPlan.Limit.NONE)) {
-            if (plan.retention().bytes() <= 0 && cluster.checks().wasRestored()) {
+            if (plan.retention().bytes() <= 0 && cluster.checks().durability().wasRestored()) {
                 // A restore moves the wall clock by a minute, which retention ignores in a broker that kept running.
                 outages.restartBrokers(TRIMMED);
             }
@@ -300,7 +300,7 @@ public final class TierWorkload {
                 Excuse.FORGOTTEN_TIER,
                 state == null
                         && !log.partition().equals(TRIMMED)
-                        && cluster.checks().wasRestored())) {
+                        && cluster.checks().durability().wasRestored())) {
             // The backup lacks the partition, and nothing sweeps an unknown one.
             return Optional.empty();
         }

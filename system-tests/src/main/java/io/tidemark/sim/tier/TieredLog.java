@@ -117,11 +117,12 @@ final class TieredLog {
 
     /** Whether a leader that could not detect a restore of ZooKeeper may have served without tiered records. */
     boolean mayHaveDiverged(PartitionState state) {
-        return cluster.checks().unawareEpoch(partition) > state.tier().lossEpoch();
+        return cluster.checks().durability().unawareEpoch(partition)
+                > state.tier().lossEpoch();
     }
 
     CommittedBatches committed() {
-        List<BatchMark> added = cluster.checks().committed(partition, committedBatches);
+        List<BatchMark> added = cluster.checks().durability().committed(partition, committedBatches);
         added.forEach(committed::add);
         committedBatches += added.size();
         return committed;
@@ -168,6 +169,7 @@ final class TieredLog {
         }
         if (tier.lossEpoch() > divergedEpoch) {
             cluster.checks()
+                    .durability()
                     .tierPrevails(
                             partition,
                             divergedEpoch,
@@ -283,7 +285,8 @@ final class TieredLog {
         if (!tier.hasHadParts() || isPurged(tier.generation()) || leader.startOffset() <= known) {
             return;
         }
-        if (leader.startOffset() > (cluster.checks().wasRestored() ? highestRecordedStart : tier.startOffset())) {
+        if (leader.startOffset()
+                > (cluster.checks().durability().wasRestored() ? highestRecordedStart : tier.startOffset())) {
             throw TierRule.R5.violation(who(leader) + " has deleted the records below " + leader.startOffset()
                     + ", but the tier ends at " + stored.coveredEnd() + " and ZooKeeper has the start "
                     + tier.startOffset());

@@ -206,7 +206,7 @@ public final class TxnWorkload {
         }
         ledger.count(TxnCoverage.EXCUSED, ledger.hasLostState() ? 1 : 0);
         logs.forEach((topic, log) -> {
-            if (ledger.hasLostState() || !cluster.checks().isIntact(topic.partition())) {
+            if (ledger.hasLostState() || !cluster.checks().durability().isIntact(topic.partition())) {
                 cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
                 replicas(topic)
                         .values()

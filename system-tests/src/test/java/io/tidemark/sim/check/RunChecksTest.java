@@ -115,7 +115,7 @@ final class RunChecksTest {
         lead();
         append("m0");
         checks.afterEvent();
-        assertThat(checks.committed()).isEqualTo(1);
+        assertThat(checks.durability().committed()).isEqualTo(1);
         return checks;
     }
 
@@ -174,9 +174,9 @@ final class RunChecksTest {
 
         // when
         losePower();
-        checks.powerLost(BROKER);
+        checks.durability().powerLost(BROKER);
         checks.afterEvent();
-        int before = checks.excused();
+        int before = checks.durability().excused();
         start();
         checks.afterEvent();
         lead();
@@ -184,8 +184,10 @@ final class RunChecksTest {
 
         // then
         assertThat(before).isZero();
-        assertThat(checks.excused()).isEqualTo(1);
-        assertThat(checks.notOwed(PARTITION)).extracting(RecordMark::offset).containsExactly(0L);
+        assertThat(checks.durability().excused()).isEqualTo(1);
+        assertThat(checks.durability().notOwed(PARTITION))
+                .extracting(RecordMark::offset)
+                .containsExactly(0L);
     }
 
     // I12: a copy that was forced is there, and whoever leads without it is found
@@ -199,13 +201,13 @@ final class RunChecksTest {
         }
 
         losePower();
-        checks.powerLost(BROKER);
+        checks.durability().powerLost(BROKER);
         start();
         checks.afterEvent();
         lead();
         checks.afterEvent();
 
-        assertThat(checks.excused()).isZero();
+        assertThat(checks.durability().excused()).isZero();
     }
 
     // I12: what sync mode promises
@@ -214,7 +216,7 @@ final class RunChecksTest {
     void shouldExcuseNoPowerLossInSyncMode() {
         RunChecks checks = checks(FlushMode.SYNC);
         losePower();
-        checks.powerLost(BROKER);
+        checks.durability().powerLost(BROKER);
         start();
 
         assertThatThrownBy(checks::afterEvent)
@@ -240,9 +242,9 @@ final class RunChecksTest {
         RunChecks checks = checks(FlushMode.SYNC);
 
         process = null;
-        checks.wiped(BROKER);
+        checks.durability().wiped(BROKER);
 
-        assertThat(checks.excused()).isEqualTo(1);
+        assertThat(checks.durability().excused()).isEqualTo(1);
     }
 
     // Fails if: RunChecks.isExcused knows only the records that were committed before the election
@@ -275,9 +277,11 @@ final class RunChecksTest {
         append("m1");
         checks.afterEvent();
 
-        checks.damaged(BROKER, PARTITION, 1);
+        checks.durability().damaged(BROKER, PARTITION, 1);
 
-        assertThat(checks.notOwed(PARTITION)).extracting(RecordMark::offset).containsExactly(1L);
+        assertThat(checks.durability().notOwed(PARTITION))
+                .extracting(RecordMark::offset)
+                .containsExactly(1L);
     }
 
     // Fails if: the checks miss a commit in the event in which its process ends

@@ -310,7 +310,7 @@ final class MirrorChecksTest {
         group.start();
         rig.createLink(SourceGroup.NAME);
         rig.write(5);
-        rig.await("it has copied", () -> rig.cluster.checks().committedEnd(MirrorRig.PARTITION) == 5);
+        rig.await("it has copied", () -> rig.cluster.checks().durability().committedEnd(MirrorRig.PARTITION) == 5);
         Runnable liftQuota = rig.source.strike(Trouble.QUOTA);
         rig.cluster.run(MirrorWorkload.QUIET);
         rig.write(2);
@@ -354,7 +354,7 @@ final class MirrorChecksTest {
         rig.await(
                 "another leads", () -> cluster.leader().filter(others::contains).isPresent());
         rig.write(2);
-        rig.await("it has copied", () -> cluster.checks().committedEnd(MirrorRig.PARTITION) == 7);
+        rig.await("it has copied", () -> cluster.checks().durability().committedEnd(MirrorRig.PARTITION) == 7);
         EpochReader reader = rig.startReader(from, -1);
         cluster.run(Duration.ofSeconds(3));
         assertThat(reader.position()).isEqualTo(7);

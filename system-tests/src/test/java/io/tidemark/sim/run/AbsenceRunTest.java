@@ -161,7 +161,7 @@ final class AbsenceRunTest {
         long truncations = log.truncations();
         int inTimestamp = 34;
         host.disk().corrupt(host.logDirectory().resolve(ids + "/00000000000000000000.log"), inTimestamp, 1);
-        cluster.checks().damaged(next, ids, 0);
+        cluster.checks().durability().damaged(next, ids, 0);
 
         cluster.transferLeader(ids, next);
 

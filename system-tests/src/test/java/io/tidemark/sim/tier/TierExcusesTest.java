@@ -154,7 +154,7 @@ final class TierExcusesTest {
         rig.cluster.brokerIds().forEach(rig.cluster::start);
         end.run();
         rig.write(3);
-        assertThat(rig.cluster.checks().isIntact(PARTITION)).isFalse();
+        assertThat(rig.cluster.checks().durability().isIntact(PARTITION)).isFalse();
     }
 
     /** No disk is left that shows the restore, so no broker announces it. Nothing is acknowledged. */

@@ -71,7 +71,7 @@ final class TierFailuresTest {
         rig.write(5);
         rig.awaitTiered(25);
 
-        assertThat(rig.cluster.checks().isIntact(PARTITION))
+        assertThat(rig.cluster.checks().durability().isIntact(PARTITION))
                 .as("the election was clean")
                 .isFalse();
         assertThat(rig.lookUp(Probe.earliest(PARTITION))).contains(0L);
@@ -332,7 +332,7 @@ final class TierFailuresTest {
         var unused = rig.fail(SimStore.Outage.FULL);
         rig.write(5);
 
-        List<BatchMark> batches = rig.cluster.checks().committed(PARTITION, 0);
+        List<BatchMark> batches = rig.cluster.checks().durability().committed(PARTITION, 0);
         assertThat(batches).hasSize(30);
         for (BatchMark batch : batches) {
             OffsetQuery query = new OffsetQuery(
