@@ -121,7 +121,7 @@ final class Fetcher {
         boolean checksStart = false;
         for (MirroredReplica replica : ready) {
             PartitionCopy copy = replica.copy();
-            if (!replica.waitsForFollowers()) {
+            if (!replica.isHeldBack()) {
                 copy.checkAfterPause(session.usesIds(), nowNs);
             }
             if (copy.step() == Step.CHECK_EPOCH || copy.step() == Step.FILL_GAP) {
@@ -168,7 +168,7 @@ final class Fetcher {
         Map<TopicPartition, FetchSession.Entry> wanted = new LinkedHashMap<>();
         for (MirroredReplica replica : ready) {
             PartitionCopy copy = replica.copy();
-            if (allowance > 0 && copy.step() == Step.FETCH && !replica.waitsForFollowers()) {
+            if (allowance > 0 && copy.step() == Step.FETCH && !replica.isHeldBack()) {
                 usefulBytes = Math.max(usefulBytes, BATCHES_PER_REPEAT * copy.repeatedBytes());
                 wanted.put(
                         replica.name(),

@@ -129,7 +129,23 @@ final class MirroredReplica {
                 : Optional.of("its disk is below its floor");
     }
 
-    boolean waitsForFollowers() {
+    /** Whether it must not fetch for a moment. */
+    boolean isHeldBack() {
+        return waitsForFollowers() || awaitsTrim();
+    }
+
+    /**
+     * A source that starts at this log's end has nothing left to compare, and may have replaced these records in an unclean election. They
+     * are trimmed before the copy goes on, or a later marker could commit a transaction that the source has lost (M4).
+     */
+    private boolean awaitsTrim() {
+        long end = partition.log().end().offset();
+        return copy.sourceStart() >= end
+                && partition.tier().logStartOffset() < end
+                && partition.log().transactions().openCount() > 0;
+    }
+
+    private boolean waitsForFollowers() {
         long uncommitted = partition.log().end().position() - partition.view().highWatermarkPosition();
         awaitsTruncations = awaitsTruncations && partition.mirrorEvents().awaitsTruncations(leaderEpoch);
         return awaitsTruncations || uncommitted >= environment.settings().uncommittedBytes();
