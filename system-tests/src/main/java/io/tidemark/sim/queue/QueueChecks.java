@@ -34,7 +34,7 @@ final class QueueChecks {
 
     private final List<Exchange> open = new ArrayList<>();
     private final List<Runnable> due = new ArrayList<>();
-    private int partitionsInCluster;
+    private List<TopicPartition> partitionsInCluster = List.of();
 
     QueueChecks(SimQueue queue, DeadLetters letters) {
         this.queue = queue;
@@ -43,9 +43,10 @@ final class QueueChecks {
     }
 
     void afterEvent() {
-        int count = queue.cluster.checks().partitions().size();
-        if (count != partitionsInCluster) {
-            partitionsInCluster = count;
+        // Their number would not do: one event can delete a topic and add a partition.
+        List<TopicPartition> all = List.copyOf(queue.cluster.checks().partitions());
+        if (!all.equals(partitionsInCluster)) {
+            partitionsInCluster = all;
             queue.partitions().forEach(this::discover);
         }
         partitions.values().forEach(each -> each.log.follow());
