@@ -1,6 +1,7 @@
 package io.tidemark.sim.tier;
 
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.core.config.TieringConfig;
 import io.tidemark.model.Acks;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
@@ -44,6 +45,16 @@ final class FinaleSteps {
             cluster.run(TierSetup.RETENTION_CHECK.multipliedBy(2));
             return cluster.topicOverrides(partition.topic()).entrySet().containsAll(local.entrySet());
         });
+        // A push that was lost before the cluster healed holds up the later ones until it times out.
+        await(
+                "a replica of " + partition + " does not apply " + local,
+                () -> recorded(partition).replicas().stream()
+                        .filter(cluster::isRunning)
+                        .allMatch(id -> cluster.partitionOf(id, partition)
+                                .map(replica -> replica.log().tiering().config().tiering())
+                                .filter(config -> config.localMaxBytes() == bytes
+                                        && config.localMaxAgeMs() == TieringConfig.AS_RETENTION)
+                                .isPresent()));
     }
 
     /** Returns when that in-sync replica leads. A plan can leave it drained. */
