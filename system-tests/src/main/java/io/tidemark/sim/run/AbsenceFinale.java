@@ -44,6 +44,12 @@ final class AbsenceFinale {
     /** After a pass has met a full disk, the cleaner leaves that log alone for so long (docs/operations.md). */
     private static final Duration CLEANER_PAUSE = Duration.ofMinutes(1);
 
+    /**
+     * A broker whose peers are down expires nothing for so long after a step of its clock (docs/clocks.md). A restore steps all
+     * clocks by just the tolerance, so a drift can make a leader notice that only when it is alone.
+     */
+    private static final Duration UNCONFIRMED_CLOCK = SimRun.CLOCK_TICK.multipliedBy(600);
+
     /** Several lag times: a replica that may empty its log has done so by then. */
     private static final Duration WATCHED = Duration.ofSeconds(2);
 
@@ -57,7 +63,8 @@ final class AbsenceFinale {
         this.workload = workload;
         this.operator = operator;
         boolean fillsDisk = plan.faults().stream().anyMatch(timed -> timed.fault() instanceof DiskFault.DiskFull);
-        this.cleaningLimit = fillsDisk ? LIMIT.plus(CLEANER_PAUSE) : LIMIT;
+        this.cleaningLimit = LIMIT.plus(fillsDisk ? CLEANER_PAUSE : Duration.ZERO)
+                .plus(SimRun.hasWrongClock(plan) ? UNCONFIRMED_CLOCK : Duration.ZERO);
     }
 
     void play(Finale finale) {

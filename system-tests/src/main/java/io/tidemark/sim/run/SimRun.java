@@ -51,6 +51,8 @@ import java.util.TreeMap;
  * with other runs; runs once.
  */
 public final class SimRun {
+    static final Duration CLOCK_TICK = Duration.ofMillis(100);
+
     private static final Duration STARTED = Duration.ofSeconds(30);
     private static final Duration LONGEST_DRAIN = Duration.ofMinutes(2);
 
@@ -59,7 +61,6 @@ public final class SimRun {
 
     private static final SimUpkeep CLEANING = SimUpkeep.DEFAULTS.withCleanerBackoff(Duration.ofMillis(200));
 
-    private static final Duration CLOCK_TICK = Duration.ofMillis(100);
     private static final Duration RETENTION_CHECK = Duration.ofMillis(300);
 
     private final SimPlan plan;
@@ -118,7 +119,7 @@ public final class SimRun {
         return racks;
     }
 
-    private static boolean hasWrongClock(SimPlan plan) {
+    static boolean hasWrongClock(SimPlan plan) {
         return plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ClockFault.WrongClock);
     }
 
