@@ -16,6 +16,7 @@ import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Topics;
+import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.plan.DiskFault;
 import io.tidemark.sim.plan.FleetFault;
@@ -325,21 +326,20 @@ public final class TxnWorkload {
     }
 
     /**
-     * A replica that was copied after retention deleted all records of a hanging transaction does not know of it. The operator can abort it
-     * only while one of the others leads.
+     * A replica that was copied after retention or compaction had removed all records of a hanging transaction does not know of it. The
+     * operator can abort it only while one of the others leads.
      *
      * @return whether such a follower was found, and asked to lead
      */
     private boolean electHanging(TxnTopic topic) {
         SortedMap<Integer, Partition> replicas = replicas(topic);
-        long leaderStart = cluster.leader(topic.partition())
-                .map(id -> replicas.get(id))
-                .map(leader -> leader.log().startOffset())
-                .orElse(0L);
+        Optional<Integer> leader = cluster.leader(topic.partition());
         Optional<Integer> hanging = replicas.entrySet().stream()
                 .filter(replica -> replica.getValue().log().transactions().producers().stream()
                         .mapToLong(ActiveProducer::openTxnFirstOffset)
-                        .anyMatch(first -> first >= 0 && first < leaderStart))
+                        .anyMatch(first -> first >= 0
+                                && leader.filter(id -> lacksRecord(topic, id, first))
+                                        .isPresent()))
                 .map(Map.Entry::getKey)
                 .findFirst();
         hanging.ifPresent(id -> {
@@ -348,6 +348,15 @@ public final class TxnWorkload {
             cluster.transferLeader(topic.partition(), id);
         });
         return hanging.isPresent();
+    }
+
+    private boolean lacksRecord(TxnTopic topic, int brokerId, long offset) {
+        Partition replica = replicas(topic).get(brokerId);
+        if (replica != null && offset < replica.log().startOffset()) {
+            return true;
+        }
+        List<BatchMark> batches = cluster.checks().reread(topic.partition(), brokerId);
+        return batches != null && batches.stream().allMatch(batch -> batch.recordAt(offset) == null);
     }
 
     private List<String> unstable() {
