@@ -1,6 +1,7 @@
 package io.tidemark.kafkatests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,7 +119,18 @@ final class JavaQueue implements AutoCloseable {
         Patience.until(name + " has no lag", this::isFinished);
     }
 
-    boolean isFinished() throws Exception {
+    /** A record that is delivered meanwhile fails the test. */
+    void pollUntilFinished(KafkaShareConsumer<String, String> member) {
+        await(name + " has no lag")
+                .pollInSameThread()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    assertThat(member.poll(Duration.ofMillis(100))).isEmpty();
+                    return isFinished();
+                });
+    }
+
+    private boolean isFinished() throws Exception {
         Collection<SharePartitionOffsetInfo> partitions = admin.listShareGroupOffsets(
                         Map.of(name, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(name)

@@ -90,7 +90,9 @@ final class KafkaQueuesIT {
             assertThat(member.commitSync().values()).containsOnly(Optional.empty());
 
             assertThat(seen.stream().sorted().toList()).isEqualTo(queue.produced());
-            queue.awaitFinished();
+            // Kafka's client sends the acknowledgements of earlier polls with its next fetch, and commitSync does not
+            // flush them.
+            queue.pollUntilFinished(member);
         }
     }
 
@@ -202,10 +204,7 @@ final class KafkaQueuesIT {
             queue.set("share.auto.offset.reset", "latest");
             queue.produce(0, 2);
             var member = queue.join(Map.of());
-            await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> {
-                assertThat(member.poll(Duration.ofMillis(100))).isEmpty();
-                return queue.isFinished();
-            });
+            queue.pollUntilFinished(member);
             queue.produce(0, 1);
 
             assertThat(accept(member, 1)).containsExactly("2#1");
