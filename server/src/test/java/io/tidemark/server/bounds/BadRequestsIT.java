@@ -46,7 +46,9 @@ final class BadRequestsIT {
     /** Of 1,000 requests: one that kept its few kilobytes each time would be found. */
     private static final long HEAP_TOLERANCE_BYTES = 4 << 20;
 
-    /** Two chunks of the transport's pool, which it keeps. */
+    private static final long TRANSPORT_TOLERANCE_BYTES = 2 * Footprint.CHUNK_BYTES;
+
+    /** A few blocks of the pool that fetches read into, which keeps them. */
     private static final long DIRECT_TOLERANCE_BYTES = 8 << 20;
 
     @TempDir
@@ -184,7 +186,12 @@ final class BadRequestsIT {
             await().atMost(PATIENCE).untilAsserted(() -> {
                 Footprint after = Footprint.now();
                 assertThat(after.heapBytes()).as("heap").isLessThan(before.heapBytes() + HEAP_TOLERANCE_BYTES);
-                assertThat(after.directBytes()).as("direct").isLessThan(before.directBytes() + DIRECT_TOLERANCE_BYTES);
+                assertThat(after.transportBytes())
+                        .as("transport")
+                        .isLessThan(before.transportBytes() + TRANSPORT_TOLERANCE_BYTES);
+                assertThat(after.otherDirectBytes())
+                        .as("direct")
+                        .isLessThan(before.otherDirectBytes() + DIRECT_TOLERANCE_BYTES);
                 assertThat(after.descriptors()).as("descriptors").isLessThanOrEqualTo(before.descriptors());
             });
             System.out.println(before + " " + Footprint.now());

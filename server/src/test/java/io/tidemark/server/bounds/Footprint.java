@@ -9,10 +9,13 @@ import java.lang.management.MemoryType;
 /**
  * What this process holds, after a collection.
  *
- * @param directBytes of the JDK's direct buffers and of the transport's own pool, which keeps chunks of 4 MiB for each of its threads
+ * @param transportBytes direct memory of gRPC's pool, which grows by chunks of {@link #CHUNK_BYTES} and keeps them
+ * @param otherDirectBytes all other direct buffers, such as the blocks that fetches read into
  * @param descriptors open ones
  */
-record Footprint(long heapBytes, long directBytes, int descriptors) {
+record Footprint(long heapBytes, long transportBytes, long otherDirectBytes, int descriptors) {
+    static final long CHUNK_BYTES = 2 << 20;
+
     /** The serial collector leaves some garbage where it lies, but not in every fourth collection. */
     private static final int COLLECTIONS = 4;
 
@@ -20,7 +23,9 @@ record Footprint(long heapBytes, long directBytes, int descriptors) {
         for (int i = 0; i < COLLECTIONS; i++) {
             System.gc();
         }
-        return new Footprint(heap(), direct(), descriptorsNow());
+        // Netty allocates its chunks as direct buffers of the JDK, so the JDK's figure includes them.
+        long transportBytes = PlatformDependent.usedDirectMemory();
+        return new Footprint(heap(), transportBytes, direct() - transportBytes, descriptorsNow());
     }
 
     /** What was there at the end of the last collection: the buffers that threads have taken since are a megabyte each. */
@@ -31,12 +36,11 @@ record Footprint(long heapBytes, long directBytes, int descriptors) {
                 .sum();
     }
 
-    static long direct() {
-        long jdk = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+    private static long direct() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                 .filter(pool -> pool.getName().equals("direct"))
                 .mapToLong(BufferPoolMXBean::getMemoryUsed)
                 .sum();
-        return jdk + Math.max(0, PlatformDependent.usedDirectMemory());
     }
 
     static int descriptorsNow() {

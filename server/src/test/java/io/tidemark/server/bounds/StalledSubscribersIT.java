@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Ten subscribers that stop reading hold little of the broker's memory, harm nobody, and miss nothing when they read on.
  *
- * <p>The default run has 10 MB in each of ten partitions, which is almost four times the bound; {@code mvn verify -Pslow -pl server -am
+ * <p>The default run has 10 MB in each of ten partitions, which is five times the bound; {@code mvn verify -Pslow -pl server -am
  * -Dit.test=StalledSubscribersIT} has 100 MB in each.
  */
 final class StalledSubscribersIT {
@@ -47,8 +47,13 @@ final class StalledSubscribersIT {
     /** A slice that was fetched, or a batch, and one in the transport, and what the window of this test's client lets through. */
     private static final long BOUND_EACH_BYTES = 1 << 20;
 
-    /** The transport's pools grow by a chunk of 4 MiB for a thread: two of the listener's, and one of each of the test's two clients. */
-    private static final long NOISE_BYTES = 4 * (4 << 20);
+    /** The transport's pools grow by a chunk for a thread: two of the listener's, and one of each of the test's two clients. */
+    private static final long NOISE_BYTES = 4 * Footprint.CHUNK_BYTES;
+
+    /** The pool of read buffers allocates a block of 1,040 KiB for each fetch that overlaps the others, and keeps it when it is free. */
+    private static final long READ_POOL_BYTES = SUBSCRIBERS * (1100L << 10);
+
+    private static final String LEASED_READ_BYTES = "tidemark_limit_used{resource=\"read_buffer_bytes\"}";
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration SLOW = Duration.ofSeconds(1);
@@ -125,10 +130,13 @@ final class StalledSubscribersIT {
 
                 // then
                 Footprint after = Footprint.now();
-                long heldBytes = after.heapBytes() - before.heapBytes() + after.directBytes() - before.directBytes();
+                long heldBytes =
+                        after.heapBytes() - before.heapBytes() + after.transportBytes() - before.transportBytes();
                 System.out.println("held " + heldBytes + ", slowest publish "
                         + Arrays.stream(tookNs).max().orElseThrow() / 1_000_000 + " ms, " + before + " " + after);
                 assertThat(heldBytes).isLessThan(SUBSCRIBERS * BOUND_EACH_BYTES + NOISE_BYTES);
+                assertThat(after.otherDirectBytes() - before.otherDirectBytes()).isLessThan(READ_POOL_BYTES);
+                await().atMost(PATIENCE).until(() -> broker.metric(LEASED_READ_BYTES) == 0);
                 // A pause of the machine holds up one call; whoever does not read would hold up most.
                 assertThat(Arrays.stream(tookNs).filter(ns -> ns > SLOW.toNanos()))
                         .hasSizeLessThanOrEqualTo(2);
