@@ -76,7 +76,7 @@ final class ConsoleAccessIT {
             consoles.put(user, new ConsoleProcess(directory, plus(connection(user), List.of("--allow-changes"))));
         }
         startApplications();
-        startMoves(directory.resolve("plan.json"));
+        movePartitions(directory.resolve("plan.json"));
     }
 
     private void startCluster(Path directory) throws IOException {
@@ -144,9 +144,10 @@ final class ConsoleAccessIT {
         }
     }
 
-    private void startMoves(Path plan) {
+    /** Waits for the end: a plan leaves out a partition that is moving, and the console does not compute it again. */
+    private void movePartitions(Path plan) {
         admin("reassign plan move sales-topic/0=1,2 payroll-topic/0=1,2 -f " + plan);
-        admin("reassign apply --yes --throttle none -f " + plan);
+        admin("reassign apply --yes --wait --throttle none -f " + plan);
     }
 
     @AfterAll
