@@ -136,9 +136,9 @@ final class Evidence {
         return mode(log, id).idempotence() == Idempotence.OFF;
     }
 
-    /** Whether the value's place was promised, or seen: it may not go, and no other may take it. */
-    boolean isFirm(KeyLog log, int id) {
-        return log.reader(id) != KeyLog.NONE || !isWeaklyAcked(log, id);
+    /** Whether the value's place at this rank was promised, or seen: it may not go, and no other may take it. */
+    boolean isFirm(KeyLog log, int rank, int id) {
+        return log.isReadAt(rank, id) || !isWeaklyAcked(log, id);
     }
 
     /** Whether the value was committed: acknowledged for all replicas, or read. */
@@ -181,7 +181,7 @@ final class Evidence {
         boolean[] firm = new boolean[log.rankCount()];
         for (int rank = 0; rank < firm.length; rank++) {
             for (int i = 0; i < log.idCount(rank); i++) {
-                firm[rank] |= isFirm(log, log.id(rank, i));
+                firm[rank] |= isFirm(log, rank, log.id(rank, i));
             }
         }
         return new RankCounts(firm);

@@ -6,7 +6,7 @@ import io.tidemark.history.SendMode.Acks;
  * One offset held two values: two leaders gave it away, or a reader saw what was then cut off.
  *
  * <p>Reported only where all but one of the values were acknowledged by a leader alone ({@link Acks#LEADER}) and never
- * read: such records may go, and others take their place.
+ * read at that offset: such records may go, and others take their place.
  */
 final class InconsistentOffsets implements Anomaly {
     @Override
@@ -23,7 +23,7 @@ final class InconsistentOffsets implements Anomaly {
     private static void add(Evidence evidence, KeyLog log, int rank, Findings findings) {
         int firm = 0;
         for (int i = 0; i < log.idCount(rank); i++) {
-            firm += evidence.isFirm(log, log.id(rank, i)) ? 1 : 0;
+            firm += evidence.isFirm(log, rank, log.id(rank, i)) ? 1 : 0;
         }
         findings.add(
                 AnomalyKind.INCONSISTENT_OFFSETS,

@@ -2,6 +2,7 @@ package io.tidemark.checker;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -23,6 +24,9 @@ final class KeyLog {
     private final int[] counts;
 
     private final int[] ids;
+    /** The indexes of {@link #ids} whose value was read at that rank. */
+    private final BitSet read = new BitSet();
+
     private final int[] firstRank;
     private final int[] lastRank;
     private RankCounts firm = RankCounts.NONE;
@@ -35,8 +39,9 @@ final class KeyLog {
      * A log of places, each an offset and the id that was found there.
      *
      * @param placeOffsets as many as ids, in any order, with repetitions
+     * @param readPlaces the indexes of the places that a successful poll returned
      */
-    KeyLog(int key, Values values, LongList placeOffsets, IntList placeIds) {
+    KeyLog(int key, Values values, LongList placeOffsets, IntList placeIds, BitSet readPlaces) {
         this.key = key;
         this.values = values;
         this.offsets = distinct(placeOffsets.toArray());
@@ -64,6 +69,7 @@ final class KeyLog {
             counts[rank] = distinct(starts[rank], starts[rank + 1]);
             rankValues(rank);
         }
+        readPlaces.stream().forEach(place -> read.set(indexOf(ranks[place], placeIds.get(place))));
     }
 
     int key() {
@@ -136,6 +142,11 @@ final class KeyLog {
         return ids[starts[rank] + i];
     }
 
+    /** Whether a value of this rank was read here. A value that was stored twice may have been read at one offset only. */
+    boolean isReadAt(int rank, int id) {
+        return read.get(indexOf(rank, id));
+    }
+
     /** The values at the ranks from {@code from} on and below {@code to}, at most {@code limit} of them. */
     List<Long> valuesBetween(int from, int to, int limit) {
         List<Long> between = new ArrayList<>();
@@ -167,6 +178,10 @@ final class KeyLog {
 
     RankCounts owed() {
         return owed;
+    }
+
+    private int indexOf(int rank, int id) {
+        return Arrays.binarySearch(ids, starts[rank], starts[rank] + counts[rank], id);
     }
 
     private static long[] distinct(long[] numbers) {

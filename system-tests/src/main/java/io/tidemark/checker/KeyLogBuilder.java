@@ -2,6 +2,7 @@ package io.tidemark.checker;
 
 import io.tidemark.history.ReadRecords;
 import io.tidemark.history.Step.Send;
+import java.util.BitSet;
 
 /** Gathers what becomes a {@link KeyLog}. */
 final class KeyLogBuilder {
@@ -13,6 +14,7 @@ final class KeyLogBuilder {
     private final IntList readers = new IntList();
     private final LongList placeOffsets = new LongList();
     private final IntList placeIds = new IntList();
+    private final BitSet readPlaces = new BitSet();
     private boolean isCompacted;
 
     KeyLogBuilder(int key) {
@@ -40,6 +42,7 @@ final class KeyLogBuilder {
     void read(int operation, ReadRecords records) {
         for (int i = 0; i < records.size(); i++) {
             int id = id(records.value(i));
+            readPlaces.set(placeIds.size());
             place(records.offset(i), id);
             if (readers.get(id) == KeyLog.NONE) {
                 readers.set(id, operation);
@@ -65,7 +68,8 @@ final class KeyLogBuilder {
     }
 
     KeyLog build() {
-        return new KeyLog(key, new KeyLog.Values(ids, numbers, writers, recordKeys, readers), placeOffsets, placeIds);
+        return new KeyLog(
+                key, new KeyLog.Values(ids, numbers, writers, recordKeys, readers), placeOffsets, placeIds, readPlaces);
     }
 
     private void place(long offset, int id) {

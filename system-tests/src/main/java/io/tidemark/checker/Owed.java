@@ -42,7 +42,9 @@ final class Owed {
         for (int rank = 0; rank < ranks.length; rank++) {
             for (int i = 0; i < log.idCount(rank); i++) {
                 int id = log.id(rank, i);
-                ranks[rank] |= evidence.isCommitted(log, id) && !owed.isSuperseded(id, ANY_TIME);
+                ranks[rank] |= evidence.isCommitted(log, id)
+                        && evidence.isFirm(log, rank, id)
+                        && !owed.isSuperseded(id, ANY_TIME);
             }
         }
         return ranks;

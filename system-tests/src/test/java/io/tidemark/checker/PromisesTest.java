@@ -69,6 +69,38 @@ final class PromisesTest {
         assertThat(story.verdict().badKinds()).containsExactly("inconsistent-offsets", "truncation-seen");
     }
 
+    /** The producer sends value 2 again, as no response came. Offset 1 has the first copy, and 2 is acknowledged. */
+    private static Story retried(Acks acks) {
+        return new Story()
+                .sent(0, 0, 1, 0)
+                .under(new SendMode(acks, Idempotence.OFF))
+                .sent(1, 0, 2, 2)
+                .under(SendMode.STRICT);
+    }
+
+    // Fails if: a value that was read at one offset counts as read at its other offset too.
+    @Test
+    void shouldNotCountAnUnreadSecondCopyThatALeaderAloneAcknowledged() {
+        Story replaced = retried(Acks.LEADER).sent(0, 0, 3, 2).polled(2, 0, 0, 1, 1, 2, 2, 3);
+        Story skipped = retried(Acks.LEADER).sent(0, 0, 3, 3).polled(2, 0, 0, 1, 1, 2, 3, 3);
+
+        assertThat(replaced.verdict().badKinds()).isEmpty();
+        assertThat(replaced.verdict().reportedKinds()).contains("inconsistent-offsets");
+        assertThat(skipped.verdict().badKinds()).isEmpty();
+    }
+
+    @Test
+    void shouldCountASecondCopyThatWasReadOrThatAllReplicasAcknowledged() {
+        Story read = retried(Acks.LEADER)
+                .sent(0, 0, 3, 2)
+                .polled(2, 0, 0, 1, 1, 2, 2, 2)
+                .polled(3, 0, 0, 1, 1, 2, 2, 3);
+        Story acknowledged = retried(Acks.ALL).sent(0, 0, 3, 2).polled(2, 0, 0, 1, 1, 2, 2, 3);
+
+        assertThat(read.verdict().badKinds()).contains("inconsistent-offsets");
+        assertThat(acknowledged.verdict().badKinds()).contains("inconsistent-offsets");
+    }
+
     // Fails if: unseen values of both promises stand in one case.
     @Test
     void shouldTellUnseenValuesApartByPromise() {
