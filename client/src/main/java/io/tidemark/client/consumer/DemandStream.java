@@ -193,7 +193,8 @@ abstract class DemandStream implements AutoCloseable {
         @Override
         public void reset(TopicPartition partition, long version, long offset) {
             if (buffer.isCurrent(partition, version)) {
-                buffer.seek(partition, offset);
+                buffer.reset(partition, offset);
+                deliver();
             }
         }
 

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -132,10 +133,26 @@ final class FetchBuffer {
     /** Reads the partition from its log start, unless it is assigned already. */
     void addFromStart(TopicPartition partition, String topicId) {
         if (!assigned.containsKey(partition)) {
-            Assigned state = at(0, topicId);
-            state.fromStart = true;
-            assigned.put(partition, state);
+            seek(partition, 0, topicId);
+            followLogStart(partition);
         }
+    }
+
+    /**
+     * Lets the position of an assigned partition stand for the log start, until a fetch succeeds or a seek moves it.
+     * Retention can delete the oldest records between the look-up of their offset and that fetch.
+     */
+    void followLogStart(TopicPartition partition) {
+        Objects.requireNonNull(assigned.get(partition)).fromStart = true;
+    }
+
+    /** As {@link #seek}, for an assigned partition, which keeps its end offset and goes on following the log start. */
+    void reset(TopicPartition partition, long offset) {
+        Assigned before = Objects.requireNonNull(assigned.get(partition));
+        Assigned state = at(offset, before.topicId);
+        state.endOffset = before.endOffset;
+        state.fromStart = before.fromStart;
+        assigned.put(partition, state);
     }
 
     /** Reads from a committed offset on. Its leader epoch lets the leader detect a truncation below it. */
@@ -271,7 +288,11 @@ final class FetchBuffer {
      */
     void fetched(TopicPartition partition, long version, Fetched fetched) {
         Assigned state = assigned.get(partition);
-        if (state == null || state.version != version || !fetched.batches().hasRemaining()) {
+        if (state == null || state.version != version) {
+            return;
+        }
+        state.fromStart = false;
+        if (!fetched.batches().hasRemaining()) {
             return;
         }
         long end = state.fetchOffset;
@@ -294,7 +315,6 @@ final class FetchBuffer {
             state.lastEpoch = epoch;
             state.lastTurn = ++turns;
             state.bufferedBytes += chunk.sizeBytes;
-            state.fromStart = false;
         }
     }
 

@@ -216,6 +216,9 @@ final class GroupReader implements GroupMember.Owner {
             state.buffer().seek(partition, given.offset(), assigned.topicId());
         } else {
             long version = state.buffer().addWithoutPosition(partition, assigned.topicId());
+            if (config.whenNoOffset() == StartAt.Edge.EARLIEST) {
+                state.buffer().followLogStart(partition);
+            }
             cluster.loop().execute(() -> lookUpStart(partition, assigned.topicId(), version));
         }
     }

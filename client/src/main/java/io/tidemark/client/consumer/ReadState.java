@@ -240,7 +240,7 @@ final class ReadState implements Fetcher.Sink {
     public void reset(TopicPartition partition, long version, long offset) {
         update(() -> {
             if (buffer.isReached(partition, version)) {
-                buffer.seek(partition, offset);
+                buffer.reset(partition, offset);
             }
         });
         fetchSoon();

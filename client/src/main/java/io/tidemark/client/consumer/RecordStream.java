@@ -234,15 +234,22 @@ public final class RecordStream extends DemandStream {
                 }
             });
         } else {
-            find(partition, start, offset -> buffer.seek(partition, offset, topicId));
+            find(partition, start, offset -> seek(partition, start, offset));
         }
     }
 
     private void readUntil(TopicPartition partition, StartAt start, long end) {
         find(partition, start, offset -> {
-            buffer.seek(partition, offset, topicId);
+            seek(partition, start, offset);
             buffer.endAt(partition, end);
         });
+    }
+
+    private void seek(TopicPartition partition, StartAt start, long offset) {
+        buffer.seek(partition, offset, topicId);
+        if (start == StartAt.Edge.EARLIEST) {
+            buffer.followLogStart(partition);
+        }
     }
 
     /**

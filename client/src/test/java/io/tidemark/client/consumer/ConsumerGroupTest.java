@@ -156,6 +156,24 @@ final class ConsumerGroupTest implements RebalanceListener {
         assertThat(coordinator.offset(0)).isEqualTo(2);
     }
 
+    // Fails if: the earliest offset that was looked up is fetched like a committed one.
+    @Test
+    void shouldFollowALogStartThatMovesBeforeTheFirstFetch() {
+        appendToEach();
+        coordinator.assign(0, 1);
+        consumer.subscribe(BY_HAND, List.of(TOPIC), this);
+        run(1);
+        assertThat(poll()).isEmpty();
+        loop.advance(Duration.ofMillis(1));
+        assertThat(consumer.position(SECOND)).isZero();
+
+        brokers.deleteRecords(1);
+        brokers.append(1, 1, 10);
+        run(3);
+
+        assertThat(poll()).containsExactlyInAnyOrder("0@0", "0@1", "1@2");
+    }
+
     @Test
     void shouldLetTheListenerSeekBeforeAnyRecord() {
         appendToEach();

@@ -22,6 +22,12 @@ final class RecordStreamStartTest {
         return stream;
     }
 
+    /** Responds to the fetch in flight, and lets a backoff pass. */
+    private void answer(FakeLeaders brokers) {
+        brokers.answer();
+        loop.advance(Duration.ofSeconds(2));
+    }
+
     // Fails if: close leaves the questions for the places to begin to themselves.
     @Test
     void shouldAskForNoOffsetsWhenClosed() {
@@ -96,6 +102,68 @@ final class RecordStreamStartTest {
                     assertThat(outside.earliest()).isEqualTo(5);
                     assertThat(outside.latest()).isEqualTo(9);
                 });
+    }
+
+    // Fails if: the earliest offset that was looked up is fetched like a given one; a reset fixes the position.
+    @Test
+    void shouldFollowALogStartThatMovesBeforeTheFirstFetch() {
+        // given
+        FakeLeaders brokers = new FakeLeaders(1);
+        brokers.append(0, 5, 10);
+        RecordStream stream = open(brokers, StartAt.Edge.EARLIEST, Until.CLOSED);
+        stream.demand(1_000);
+
+        // when
+        for (int deletions = 0; deletions < 2; deletions++) {
+            brokers.deleteRecords(0);
+            brokers.append(0, 2, 10);
+            answer(brokers);
+        }
+        answer(brokers);
+
+        // then
+        assertThat(told.failure).isNull();
+        assertThat(told.slices)
+                .flatExtracting(RecordSlice::records)
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(7L, 8L);
+    }
+
+    // Fails if: a reset drops the end offset, or the stream does not look for its end afterwards.
+    @Test
+    void shouldEndWhenTheLogStartHasPassedItsEnd() {
+        // given
+        FakeLeaders brokers = new FakeLeaders(1);
+        brokers.append(0, 5, 10);
+        RecordStream stream = open(brokers, StartAt.Edge.EARLIEST, Until.END);
+        stream.demand(1_000);
+
+        // when
+        brokers.deleteRecords(0);
+        brokers.append(0, 2, 10);
+        answer(brokers);
+
+        // then
+        assertThat(told.ends).isEqualTo(1);
+        assertThat(told.slices).isEmpty();
+    }
+
+    // Fails if: the position follows the log start until there are records, so that their loss goes unnoticed.
+    @Test
+    void shouldFailWhenRecordsAreDeletedAfterTheFirstResponse() {
+        // given
+        FakeLeaders brokers = new FakeLeaders(1);
+        RecordStream stream = open(brokers, StartAt.Edge.EARLIEST, Until.CLOSED);
+        stream.demand(1_000);
+        answer(brokers);
+
+        // when
+        brokers.append(0, 5, 10);
+        brokers.deleteRecords(0);
+        answer(brokers);
+
+        // then
+        assertThat(told.failure).isInstanceOf(OffsetOutOfRangeException.class);
     }
 
     @Test
