@@ -44,7 +44,7 @@ stress_upgrade() {
   require_classes "${upgrade_tests[@]}" || return
   require_tools
   provide_releases || return 69
-  stress system-tests verify -Dtest=none "-Dit.test=$(joined "${upgrade_tests[@]}")" -Pslow
+  stress system-tests verify -Dtest=none "-Dit.test=$(joined "${upgrade_tests[@]}")" -Pslow -Dtidemark.it.maxSeconds=0
 }
 
 stress_sweep() {
