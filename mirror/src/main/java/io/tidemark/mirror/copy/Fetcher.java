@@ -251,11 +251,16 @@ final class Fetcher {
         // turn.
         boolean isServed = results.partitions().entrySet().stream()
                 .anyMatch(each -> each.getValue().hasRecords() && behind.contains(each.getKey()));
-        starve(asked, isServed ? Set.of() : behind, replica -> replica.isCompacted() ? MAY_BE_COMPACTED : NOT_LOADED);
+        Set<TopicPartition> starved = isServed ? Set.of() : behind;
+        starve(asked, starved, replica -> replica.isCompacted() ? MAY_BE_COMPACTED : NOT_LOADED);
         if (results.isIncremental()) {
             asked.forEach((name, replica) -> {
                 if (!results.partitions().containsKey(name)) {
                     replica.copy().onUnchanged(askedNs, nowNs);
+                    if (starved.contains(name) && !replica.copy().lag().isEndConfirmed()) {
+                        // The end may have been damaged, and a session does not repeat that of an idle partition.
+                        session.renew(name);
+                    }
                 }
             });
         }

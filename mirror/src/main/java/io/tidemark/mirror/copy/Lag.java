@@ -11,21 +11,27 @@ final class Lag {
     private @Nullable Sample awaited;
 
     private @Nullable Sample committed;
+    private boolean isEndConfirmed;
 
     private record Sample(long endOffset, long atNs) {}
 
     /** @param atNs before the source was asked */
     void onSourceEnd(long endOffset, long atNs) {
-        newest = new Sample(endOffset, atNs);
-        if (awaited == null) {
-            awaited = newest;
-        }
+        isEndConfirmed = endOffset == sourceEnd();
+        sample(endOffset, atNs);
     }
 
     /** The source has said that its end is the same as before. */
     void onUnchanged(long atNs) {
         if (newest != null) {
-            onSourceEnd(newest.endOffset(), atNs);
+            sample(newest.endOffset(), atNs);
+        }
+    }
+
+    private void sample(long endOffset, long atNs) {
+        newest = new Sample(endOffset, atNs);
+        if (awaited == null) {
+            awaited = newest;
         }
     }
 
@@ -42,6 +48,11 @@ final class Lag {
     /** -1 until it is known. */
     long sourceEnd() {
         return newest == null ? -1 : newest.endOffset();
+    }
+
+    /** Whether two responses in a row have given that end. No CRC covers it. */
+    boolean isEndConfirmed() {
+        return isEndConfirmed;
     }
 
     /** All that the source had at this time is committed. */
