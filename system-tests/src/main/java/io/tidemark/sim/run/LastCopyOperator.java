@@ -3,6 +3,7 @@ package io.tidemark.sim.run;
 import static io.tidemark.sim.SimCluster.PARTITION;
 
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ReassignmentAction;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
@@ -51,6 +52,8 @@ final class LastCopyOperator {
         cluster.world().note("the operator gives up the corrupt copy on broker " + leader);
         reassigner.undrainAll();
         if (recorded().replicas().size() == 1) {
+            reassigner.alter(new ReassignmentAction.Cancel());
+            cluster.await("no reassignment is under way", reassigner::isDone, LIMIT);
             reassigner.reassign(List.of(leader, leader % cluster.brokerIds().size() + 1), UNTHROTTLED);
             cluster.run(PATIENCE);
         }
