@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is the controller: one multi on two nodes, no recipe.
+ * Who is the controller: one multi, no recipe. It also raises the version of the winner's own node, for its {@link Mandate}.
  *
  * <pre>
  *   READING    epoch node, then controller node      -> STANDING (absent or our own), WATCHING (another's)
@@ -90,6 +90,12 @@ final class ControllerElection {
     /** Whose process has ended: its node is not waited for, once. */
     private @Nullable Controller dead;
 
+    /**
+     * The session that is thought to have its {@link ZkPaths#elections} node, or 0. After a lost response or a restore this can be wrong;
+     * the next multi then fails at that node, which corrects it.
+     */
+    private long sessionThatWon;
+
     /** The latest that was won. */
     private @Nullable Mandate won;
 
@@ -114,7 +120,7 @@ final class ControllerElection {
         if (phase == Phase.ELECTED) {
             leaveOffice();
             phase = Phase.READING;
-            vacateIfOwn(this::readAfterPause);
+            vacate(this::readAfterPause);
         }
     }
 
@@ -146,26 +152,10 @@ final class ControllerElection {
         }
     }
 
-    /**
-     * A term often ends because its connection broke, so this may be sent on the next connection. If ZooKeeper was restored in between,
-     * the epoch's node can have the mandate's version again, under another controller.
-     */
-    private void vacateIfOwn(Runnable then) {
-        long mine = attempt;
-        session.exists(ZkPaths.CONTROLLER, ZkWatch.NONE, answer -> {
-            ZkStat node = answer.value();
-            if (mine == attempt && node != null && node.ephemeralOwner() == session.sessionId()) {
-                vacate(then);
-            } else {
-                then.run();
-            }
-        });
-    }
-
     /** Deletes the controller's node unless it is a successor's, of whom this broker may not have heard yet. */
     private void vacate(Runnable then) {
         ZkOp delete = new ZkOp.Delete(ZkPaths.CONTROLLER, ZkSession.ANY_VERSION);
-        session.multi(List.of(Objects.requireNonNull(won).check(), delete), answer -> then.run());
+        session.multi(Objects.requireNonNull(won).fenced(List.of(delete)), answer -> then.run());
     }
 
     private void onState(ZkSession.State state) {
@@ -271,13 +261,26 @@ final class ControllerElection {
         }
         Controller self = new Controller(brokerId, peer, epoch);
         operations.add(new ZkOp.Create(ZkPaths.CONTROLLER, ZkCodec.encodeController(self), CreateMode.EPHEMERAL));
+        long sessionId = session.sessionId();
+        int last = operations.size();
+        boolean hasWon = sessionThatWon == sessionId;
+        operations.add(
+                hasWon
+                        ? new ZkOp.SetData(ZkPaths.elections(sessionId), "", ZkSession.ANY_VERSION)
+                        : new ZkOp.Create(ZkPaths.elections(sessionId), "", CreateMode.EPHEMERAL));
         long mine = attempt;
         session.multi(operations, answer -> {
+            if (answer.isOk()) {
+                sessionThatWon = sessionId;
+            } else if (answer.failedOperation() == last) {
+                sessionThatWon = hasWon ? 0 : sessionId;
+            }
             if (mine != attempt) {
                 return;
             }
             if (answer.isOk()) {
-                takeOffice(self, new Mandate(epoch, current.version() + 1));
+                int elections = Objects.requireNonNull(answer.value()).get(last).version();
+                takeOffice(self, new Mandate(epoch, current.version() + 1, sessionId, elections));
             } else {
                 readAfterPause();
             }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ControllerWarmup {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerWarmup.class);
-    private static final Mandate NONE = new Mandate(0, 0);
+    private static final Mandate NONE = new Mandate(0, 0, 0, 0);
 
     /** Each costs a pass over that part, on the loop of the ZooKeeper session. */
     private static final int MAX_DEATHS = 3;

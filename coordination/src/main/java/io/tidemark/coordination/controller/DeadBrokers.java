@@ -119,10 +119,9 @@ final class DeadBrokers {
             return;
         }
         if (node != null && node.stat().czxid() == broker.brokerEpoch()) {
-            List<ZkOp> operations = List.of(
-                    mandate.check(),
-                    new ZkOp.Delete(ZkPaths.broker(broker.id()), node.stat().version()));
-            ports.session().multi(operations, deleted -> onDeleted(broker, deleted));
+            ZkOp delete =
+                    new ZkOp.Delete(ZkPaths.broker(broker.id()), node.stat().version());
+            ports.session().multi(mandate.fenced(List.of(delete)), deleted -> onDeleted(broker, deleted));
         } else if (answer.kind() == Kind.NO_NODE) {
             isDead(broker);
         } else {

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits decisions to ZooKeeper. Every write is in a multi that first checks the controller epoch's node, so a deposed
+ * Commits decisions to ZooKeeper. Every write is in a multi that first checks the {@link Mandate}, so a deposed
  * controller changes nothing (KAFKA-6082). Runs on the session's loop; the multis of successive calls are pipelined.
  *
  * <p>Each multi also checks the node that was written just before it, so that a refused or lost multi fails the later
@@ -104,16 +104,13 @@ final class StateStore {
     }
 
     private List<ZkOp> guarded(List<ZkOp> operations) {
-        List<ZkOp> guarded = new ArrayList<>(operations.size() + 2);
-        if (rules.keeps(SafetyRule.WRITE_CHECKS_EPOCH)) {
-            guarded.add(mandate.check());
-        }
+        List<ZkOp> guarded = new ArrayList<>(operations.size() + 1);
         if (predecessor != null) {
             guarded.add(predecessor);
         }
         guarded.addAll(operations);
         operations.forEach(this::remember);
-        return guarded;
+        return rules.keeps(SafetyRule.WRITE_CHECKS_EPOCH) ? mandate.fenced(guarded) : guarded;
     }
 
     private void remember(ZkOp operation) {

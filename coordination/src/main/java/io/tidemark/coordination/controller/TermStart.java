@@ -71,10 +71,10 @@ final class TermStart {
     /** Under the mandate: a log may rightly be ahead of what a deposed controller has loaded. */
     private void announce(Runnable done) {
         ports.session().get(ZkPaths.CONTROLLER_EPOCH, ZkSession.ZkWatch.NONE, epoch -> {
-            List<ZkOp> operations = new ArrayList<>(List.of(mandate.check()));
-            operations.addAll(RestoreNodes.announce(ClusterMark.NONE, epoch.value(), null, null, rules));
+            List<ZkOp> operations =
+                    new ArrayList<>(RestoreNodes.announce(ClusterMark.NONE, epoch.value(), null, null, rules));
             operations.add(new ZkOp.Delete(ZkPaths.CONTROLLER, ZkSession.ANY_VERSION));
-            ports.session().multi(operations, answer -> done.run());
+            ports.session().multi(mandate.fenced(operations), answer -> done.run());
         });
     }
 
@@ -115,8 +115,7 @@ final class TermStart {
                 done.run();
             } else {
                 ZkOp delete = new ZkOp.Delete(RestoreNodes.RESTORED, node.stat().version());
-                ports.session()
-                        .multi(List.of(mandate.check(), delete), answer -> (answer.isOk() ? done : failed).run());
+                ports.session().multi(mandate.fenced(List.of(delete)), answer -> (answer.isOk() ? done : failed).run());
             }
         });
     }

@@ -17,6 +17,7 @@ import java.util.OptionalInt;
  * /brokers/health/&lt;id&gt;                   unresponsive brokers, ephemeral    that broker
  * /brokers/mark-&lt;id&gt;                     how far the broker has seen        that broker
  * /brokers/clocks-behind/&lt;id&gt;            until when its clock was behind    that broker
+ * /brokers/elections-&lt;session&gt;           guards its writes, ephemeral       an elected broker
  * /controller                            who is controller, ephemeral       that broker
  * /controller_epoch                      guards every controller write      controller
  * /topics/&lt;topic&gt;                        id, partitions as first placed     controller
@@ -46,6 +47,7 @@ public final class ZkPaths {
     public static final String BROKER_INCARNATIONS = "/brokers/incarnations";
     public static final String BROKER_HEALTH = "/brokers/health";
     public static final String CLOCKS_BEHIND = "/brokers/clocks-behind";
+    public static final String ELECTIONS_PREFIX = "/brokers/elections-";
     public static final String CONTROLLER = "/controller";
     public static final String CONTROLLER_EPOCH = "/controller_epoch";
     public static final String TOPICS = "/topics";
@@ -92,6 +94,11 @@ public final class ZkPaths {
     /** Until when the clock of a broker's machine was behind. */
     public static String clockBehind(int brokerId) {
         return CLOCKS_BEHIND + "/" + brokerId;
+    }
+
+    /** An empty node whose version rises each time that session wins the election of the controller. */
+    public static String elections(long sessionId) {
+        return ELECTIONS_PREFIX + Long.toHexString(sessionId);
     }
 
     /** Recorded incarnation of a broker. */

@@ -53,7 +53,7 @@ final class LargeStateIT {
     private static final ClusterSettings SETTINGS = new ClusterSettings(
                     PATIENCE, PATIENCE, 1_000, new TopicDefaults(1, 1, 1, false))
             .withChrootBytes(CHROOT.length());
-    private static final Mandate MANDATE = new Mandate(1, 0);
+    private static final Mandate MANDATE = new Mandate(1, 0, 1, 0);
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final SystemEventLoops loops = new SystemEventLoops(
@@ -70,7 +70,7 @@ final class LargeStateIT {
         List<ZkSession.State> states = new CopyOnWriteArrayList<>();
         session.onState(states::add);
         Awaitility.await().atMost(PATIENCE).until(() -> states.contains(ZkSession.State.CONNECTED));
-        create(Stream.concat(ZkPaths.SKELETON.stream(), Stream.of(ZkPaths.CONTROLLER_EPOCH)));
+        create(Stream.concat(ZkPaths.SKELETON.stream(), Stream.of(ZkPaths.elections(1), ZkPaths.CONTROLLER_EPOCH)));
     }
 
     @AfterEach

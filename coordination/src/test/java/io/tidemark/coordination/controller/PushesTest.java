@@ -107,7 +107,7 @@ final class PushesTest {
         Topic topic = new Topic("t", id, 0, 0, new TreeMap<>(), partitions);
         ClusterState state = ClusterState.loaded(1, List.of(), List.of(topic), List.of(), NextProducerIds.NONE);
         Pushes pushes = new Pushes(
-                new Mandate(1, 0),
+                new Mandate(1, 0, 1, 0),
                 1,
                 process,
                 process.loops.open("pushes"),

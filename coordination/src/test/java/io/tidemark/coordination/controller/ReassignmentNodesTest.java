@@ -68,7 +68,7 @@ final class ReassignmentNodesTest {
         session.connect();
         session.loseReplies(lostReplies);
         List<StateLoader.Loaded> loaded = new ArrayList<>();
-        new StateLoader(session, new Mandate(1, 0), StorageFormat.FIRST, loaded::add).start();
+        new StateLoader(session, new Mandate(1, 0, 1, 0), StorageFormat.FIRST, loaded::add).start();
         loops.runAll();
         return loaded.get(0);
     }

@@ -52,6 +52,7 @@ public final class ManualZkSession implements ZkSession {
     private int repliesToLose;
     private int requestsToLose;
     private long multisUntilLoss = -1;
+    private boolean losesMultiReply;
 
     private ManualZkSession(Ensemble ensemble, EventLoop loop) {
         this.ensemble = ensemble;
@@ -88,6 +89,11 @@ public final class ManualZkSession implements ZkSession {
     /** The next {@code count} operations do not arrive. */
     public void loseRequests(int count) {
         requestsToLose = count;
+    }
+
+    /** The next multi is done, but its caller never knows. */
+    public void loseNextMultiReply() {
+        losesMultiReply = true;
     }
 
     /** So many multis arrive, the next does not, and those after it do again. */
@@ -129,6 +135,10 @@ public final class ManualZkSession implements ZkSession {
     public void multi(List<ZkOp> operations, Consumer<ZkResult<List<ZkStat>>> answer) {
         if (multisUntilLoss-- == 0) {
             loseRequests(1);
+        }
+        if (losesMultiReply) {
+            losesMultiReply = false;
+            loseReplies(1);
         }
         run(() -> ensemble.tree().multi(sessionId, operations), answer);
     }

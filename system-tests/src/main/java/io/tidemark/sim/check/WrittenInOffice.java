@@ -43,6 +43,7 @@ public final class WrittenInOffice implements ZkTree.Changes {
         return path.startsWith(ZkPaths.BROKER_IDS)
                 || path.startsWith(ZkPaths.BROKER_HEALTH)
                 || path.startsWith(ZkPaths.CLOCKS_BEHIND)
+                || path.startsWith(ZkPaths.ELECTIONS_PREFIX)
                 || path.startsWith(ZkPaths.QUOTAS)
                 || path.startsWith(RestoreNodes.MARK_PREFIX)
                 || path.equals(ZkPaths.CLUSTER_ID)
