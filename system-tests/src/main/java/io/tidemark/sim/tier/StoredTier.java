@@ -52,6 +52,7 @@ final class StoredTier {
 
     private final NavigableMap<Long, BatchMark> bound = new TreeMap<>();
     private final SortedMap<Integer, Long> endByGeneration = new TreeMap<>();
+    private final Set<Integer> claimedByPurge = new HashSet<>();
     private List<String> named = List.of();
     private @Nullable Manifest head;
     private @Nullable Manifest binding;
@@ -107,6 +108,11 @@ final class StoredTier {
     @Nullable
     Manifest binding(int generation) {
         return binding != null && !binding.closed() && generationOf(binding) == generation ? binding : null;
+    }
+
+    /** Whether the purge of that generation has begun. A leader that sees its claim goes on without a tier, also before the tombstone. */
+    boolean isClaimedByPurge(int generation) {
+        return claimedByPurge.contains(generation);
     }
 
     /** By base offset, the batches that binding manifests of the last generation have named. */
@@ -214,6 +220,9 @@ final class StoredTier {
         }
         MetaName name = keys.metaNames(List.of(key)).get(0);
         if (name.isClaim()) {
+            if (name.writer().isPurging() && isPurged.test(name.writer().generation())) {
+                claimedByPurge.add(name.writer().generation());
+            }
             return;
         }
         Manifest manifest = Manifest.decode(keys, name, bucket.get(key));

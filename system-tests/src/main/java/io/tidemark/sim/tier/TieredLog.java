@@ -252,7 +252,9 @@ final class TieredLog {
             }
             checkAgainstZooKeeper(mirror, state, believed);
             Manifest binding = stored.binding(generation);
-            if (binding != null && view.leaderEpoch() >= binding.name().writer().leaderEpoch()) {
+            if (binding != null
+                    && !stored.isClaimedByPurge(generation)
+                    && view.leaderEpoch() >= binding.name().writer().leaderEpoch()) {
                 checkContinues(mirror, state, binding);
             }
         }
