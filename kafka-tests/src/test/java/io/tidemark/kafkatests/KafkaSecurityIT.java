@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.certificates.TestAuthority;
+import io.tidemark.files.LiveFiles;
 import io.tidemark.model.ScramCredential;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -376,14 +377,11 @@ final class KafkaSecurityIT {
     @Order(Integer.MAX_VALUE)
     void shouldShowNoSecretInLogsOrZooKeeperNodes() throws IOException {
         StringBuilder logs = new StringBuilder();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.toList()) {
-                if (file.getFileName().toString().matches("\\D.*\\.log")) {
-                    logs.append(Files.readString(file));
-                } else if (file.toString().endsWith(".pem")) {
-                    secrets.addAll(TestAuthority.secretsOf(file));
-                }
-            }
+        for (Path file : LiveFiles.named(directory, name -> name.matches("\\D.*\\.log"))) {
+            logs.append(Files.readString(file));
+        }
+        for (Path file : LiveFiles.named(directory, name -> name.endsWith(".pem"))) {
+            secrets.addAll(TestAuthority.secretsOf(file));
         }
 
         assertThat(logs)
@@ -401,11 +399,8 @@ final class KafkaSecurityIT {
     @Order(Integer.MAX_VALUE)
     void shouldHaveChangesAndRefusalsInTheAuditLog() throws IOException {
         List<String> lines = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".jsonl")).toList()) {
-                Files.readAllLines(file).forEach(line -> lines.add(line.replace('"', '\'')));
-            }
+        for (Path file : LiveFiles.named(directory, name -> name.endsWith(".jsonl"))) {
+            Files.readAllLines(file).forEach(line -> lines.add(line.replace('"', '\'')));
         }
 
         assertThat(lines)

@@ -14,6 +14,7 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.tls.Credentials;
+import io.tidemark.files.LiveFiles;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
@@ -35,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -146,11 +146,8 @@ final class SecuredClusterIT {
                 printed.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path log : files.filter(file -> file.getFileName().toString().matches("\\D.*\\.log"))
-                    .toList()) {
-                printed.append(Files.readString(log));
-            }
+        for (Path log : LiveFiles.named(directory, name -> name.matches("\\D.*\\.log"))) {
+            printed.append(Files.readString(log));
         }
         assertThat(printed)
                 .contains("broker 1 is started", "tidemark_security_refusals_total")

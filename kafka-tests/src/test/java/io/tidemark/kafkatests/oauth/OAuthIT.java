@@ -27,6 +27,7 @@ import io.tidemark.client.tls.TlsContext;
 import io.tidemark.client.typed.Serdes;
 import io.tidemark.client.typed.TypedConsumer;
 import io.tidemark.client.typed.TypedProducer;
+import io.tidemark.files.LiveFiles;
 import io.tidemark.kafkatests.Clients;
 import io.tidemark.kafkatests.Program;
 import io.tidemark.kafkatests.TidemarkCluster;
@@ -447,9 +448,9 @@ final class OAuthIT {
 
     private String logs() {
         StringBuilder logs = new StringBuilder();
-        try (Stream<Path> files = Files.walk(directory.resolve("cluster/broker-1/logs"))) {
+        try {
             logs.append(Files.readString(directory.resolve("cluster/broker-1/out.log")));
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+            for (Path file : LiveFiles.named(directory.resolve("cluster/broker-1/logs"), name -> true)) {
                 logs.append(Files.readString(file));
             }
         } catch (IOException e) {
