@@ -65,6 +65,8 @@
     <!-- Integration tests mostly wait, so two JVMs run them side by side. Each has its own range of ports for the clusters that it starts. -->
     <tidemark.it.forks>2</tidemark.it.forks>
     <tidemark.it.ports>-Dtidemark.dev.ports=${surefire.forkNumber}0000-${surefire.forkNumber}9999</tidemark.it.ports>
+    <!-- Further flags for the JVMs of one module's integration tests. -->
+    <tidemark.it.jvm/>
     <tidemark.excluded>${tidemark.excluded.slow},${tidemark.excluded.netns}</tidemark.excluded>
     <!-- Set by the profiles main-paths and further, which divide the integration tests between them. -->
     <tidemark.excluded.size>none</tidemark.excluded.size>
@@ -585,7 +587,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${tidemark.test.jvm} ${tidemark.it.ports}</argLine>
+            <argLine>${tidemark.test.jvm} ${tidemark.it.jvm} ${tidemark.it.ports}</argLine>
             <forkCount>${tidemark.it.forks}</forkCount>
             <environmentVariables>
               <!-- The developer's current profile must not redirect a test. -->

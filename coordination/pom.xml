@@ -7,6 +7,10 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>coordination</artifactId>
+  <properties>
+    <!-- LargeClusterIT compares the times of two sizes. With a larger young generation, only the larger size would pay for collections. -->
+    <tidemark.it.jvm>-Xmn32m</tidemark.it.jvm>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>

@@ -62,13 +62,13 @@ import org.junit.jupiter.api.io.TempDir;
  * The controller and a real ZooKeeper, with stand-ins for the brokers: registrations that confirm each push at once.
  * So the times leave out the network and the brokers' own work. They are printed, and must grow no faster than the cluster.
  *
- * <p>{@code -Dtidemark.brokers} and {@code -Dtidemark.partitions} set the size. 200,000 partitions need a heap of 2 GiB.
+ * <p>{@code -Dtidemark.brokers} and {@code -Dtidemark.partitions} set the size. 200,000 partitions need {@code -Dtidemark.it.jvm=-Xmx2g}.
  */
 @Tag("slow")
 final class LargeClusterIT {
     private static final int BROKERS = Integer.getInteger("tidemark.brokers", 100);
     private static final int PARTITIONS = Integer.getInteger("tidemark.partitions", 50_000);
-    private static final int REPETITIONS = Integer.getInteger("tidemark.repetitions", 5);
+    private static final int REPETITIONS = Integer.getInteger("tidemark.repetitions", 9);
     private static final int MAX_GROWTH = 12;
     private static final int PER_TOPIC = 10_000;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -91,8 +91,8 @@ final class LargeClusterIT {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldFailOverInTimeProportionalToTheCluster() throws Exception {
         int fewerBrokers = Math.max(4, BROKERS / 10);
-        // A baseline that the JIT compiler has not seen yet would be easy to stay within.
-        measure("warm-up", fewerBrokers, PARTITIONS / 10);
+        // At full size, so that the JIT compiler is as far for the first measurement as for the last.
+        measure("warm-up", BROKERS, PARTITIONS);
 
         Times full = measure("full", BROKERS, PARTITIONS);
         List<Times> tenths = List.of(
