@@ -45,14 +45,13 @@ final class StoredTier {
     /** By key, so that lost parts are checked too. */
     private final SortedMap<String, ByteBuffer> everPut = new TreeMap<>();
 
-    /** Only looked up, never walked. */
+    // The three hash sets are only looked up, never walked.
     private final Set<DataName> checkedParts = new HashSet<>();
-
     private final Set<DataName> boundParts = new HashSet<>();
+    private final Set<Integer> claimedByPurge = new HashSet<>();
 
     private final NavigableMap<Long, BatchMark> bound = new TreeMap<>();
     private final SortedMap<Integer, Long> endByGeneration = new TreeMap<>();
-    private final Set<Integer> claimedByPurge = new HashSet<>();
     private List<String> named = List.of();
     private @Nullable Manifest head;
     private @Nullable Manifest binding;
