@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of Kafka's transactional producer, in either version of KIP-890. After a request that has not succeeded, it gets a new epoch
- * before the next transaction (KIP-360).
+ * A model of Kafka's transactional producer, in either version of KIP-890. After a request that has not succeeded before the end
+ * of its transaction was requested, it gets a new epoch before the next transaction (KIP-360).
  *
  * <p>In version 1 a broker cannot tell an end or an offset commit from one of the next transaction in the same epoch (KAFKA-17754). Such a
  * request is withheld if it arrives then. No other request is, and none in version 2.
@@ -55,7 +55,7 @@ final class KafkaProducer implements TxnProducer {
         private final SortedMap<TxnTopic, Integer> sequences = new TreeMap<>();
         private @Nullable Transaction latest;
 
-        /** Requests that have not succeeded, and copies of offset commits that a broker is still verifying. */
+        /** Requests that have not succeeded in time, and copies of offset commits that a broker is still verifying. */
         private int unfinished;
 
         Epoch(ProducerIdAndEpoch producer) {
@@ -240,7 +240,9 @@ final class KafkaProducer implements TxnProducer {
         Epoch sent = epoch;
         sent.unfinished++;
         client.retry(counting(transaction, call), null, () -> !transaction.isEndRequested, result -> {
-            sent.unfinished -= result.error() == ErrorCode.NONE ? 1 : 0;
+            // Kafka's Java producer aborts only after each batch has returned or expired, so a later success counts as
+            // an expiry.
+            sent.unfinished -= result.error() == ErrorCode.NONE && !transaction.isEndRequested ? 1 : 0;
             callback.accept(result);
         });
     }
