@@ -31,17 +31,17 @@
     <module>benchmarks</module>
   </modules>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <grpc.version>1.86.0</grpc.version>
     <!-- The Netty of the distribution's gRPC and Kafka listeners, which netty/pom.xml relocates. -->
     <tidemark.netty.version>4.2.22.Final</tidemark.netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <tidemark.kafka.version>3.9.1</tidemark.kafka.version>
     <tidemark.kerby.version>2.1.2</tidemark.kerby.version>
     <tidemark.kafka.newest>4.4.0</tidemark.kafka.newest>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <jmh.version>1.37</jmh.version>
     <!-- NonApiType would have Map for TreeMap; here a sorted type in a signature says that order is part of the meaning. -->
     <tidemark.errorprone>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.tidemark -XepOpt:NullAway:UnannotatedSubPackages=io.tidemark.wire ${tidemark.errorprone.more}</tidemark.errorprone>
@@ -91,7 +91,9 @@
     <tidemark.test.leaks>${tidemark.leaks}.level=paranoid ${tidemark.leaks}.targetRecords=1 ${tidemark.leaks}.acquireAndReleaseOnly=true ${tidemark.leaks}.trackClose=false</tidemark.test.leaks>
     <!-- Bytecode is verified by the servers and commands that tests start, and not again by each test JVM. -->
     <tidemark.test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tidemark.test.verifier>
-    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} ${tidemark.test.pages} ${tidemark.test.verifier} ${tidemark.test.leaks} -Dfile.encoding=UTF-8</tidemark.test.jvm>
+    <!-- As deploy/src/main/dist/libexec/jvm-flags.sh allows them. -->
+    <tidemark.test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tidemark.test.access>
+    <tidemark.test.jvm>-Xmx768m ${tidemark.test.access} -XX:+UseSerialGC ${tidemark.test.tiers} ${tidemark.test.pages} ${tidemark.test.verifier} ${tidemark.test.leaks} -Dfile.encoding=UTF-8</tidemark.test.jvm>
     <tidemark.config>${maven.multiModuleProjectDirectory}/build-tools</tidemark.config>
     <!-- Shared sources that only some modules' tests take; the default adds nothing. -->
     <tidemark.test.sources>src/test/java</tidemark.test.sources>
@@ -101,17 +103,17 @@
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
-        <version>4.2.33</version>
+        <version>4.2.40</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.17.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.52.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
@@ -121,7 +123,7 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-bom</artifactId>
-        <version>2.0.19</version>
+        <version>2.0.20</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -142,7 +144,7 @@
       <dependency>
         <groupId>com.google.api.grpc</groupId>
         <artifactId>proto-google-common-protos</artifactId>
-        <version>2.64.1</version>
+        <version>2.85.0</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -167,7 +169,7 @@
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
-        <version>3.9.7</version>
+        <version>3.10.0</version>
         <exclusions>
           <!-- A library does not choose the logger: the processes' own modules do. -->
           <exclusion>
@@ -188,19 +190,19 @@
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper-jute</artifactId>
-        <version>3.9.7</version>
+        <version>3.10.0</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
-        <version>1.17.2</version>
+        <version>1.18.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>bom</artifactId>
-        <version>2.59.7</version>
+        <version>2.61.10</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -217,7 +219,7 @@
       <dependency>
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
-        <version>4.1.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <!-- Without the codecs of container files. -->
@@ -255,7 +257,7 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>2.4.21</version>
+        <version>2.5.0</version>
         <exclusions>
           <exclusion>
             <groupId>org.jetbrains</groupId>
@@ -266,25 +268,33 @@
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>2.0.8</version>
+        <version>3.0.9</version>
         <exclusions>
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
       <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>3.3.1</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- The line of Jackson that Avro and Kafka are built on. -->
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.23.0</version>
+        <version>2.23.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>com.samskivert</groupId>
         <artifactId>jmustache</artifactId>
-        <version>1.16</version>
+        <version>1.17</version>
       </dependency>
       <dependency>
         <!-- The version is also part of a path in the console's class Assets. -->
@@ -300,12 +310,12 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.10</version>
+        <version>10.11.1</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
-        <version>1.8</version>
+        <version>1.9</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -315,17 +325,17 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-29</version>
+        <version>1.6.0-3</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.16.0</version>
+        <version>1.17.1</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.12</version>
+        <version>1.1.10.13</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
@@ -345,7 +355,7 @@
       <dependency>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp</artifactId>
-        <version>0.27.0</version>
+        <version>1.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kerby</groupId>
@@ -411,7 +421,7 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -531,11 +541,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -547,19 +557,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -614,7 +624,7 @@
         <!-- The architecture rules that all modules share are compiled into the tests of each: no module and no jar of their own. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <goals>
@@ -685,7 +695,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/checked</outputDirectory>
-              <overwrite>true</overwrite>
+              <changeDetection>always</changeDetection>
               <resources>
                 <resource>
                   <directory>${tidemark.compiler.status}</directory>
@@ -700,7 +710,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile</arg>
@@ -715,12 +725,12 @@
             <path>
               <groupId>com.google.errorprone</groupId>
               <artifactId>error_prone_core</artifactId>
-              <version>2.42.0</version>
+              <version>2.54.0</version>
             </path>
             <path>
               <groupId>com.uber.nullaway</groupId>
               <artifactId>nullaway</artifactId>
-              <version>0.14.3</version>
+              <version>0.14.4</version>
             </path>
           </annotationProcessorPaths>
         </configuration>
@@ -753,7 +763,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -782,7 +792,7 @@
           <dependency>
             <groupId>com.puppycrawl.tools</groupId>
             <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
+            <version>14.6.0</version>
           </dependency>
         </dependencies>
         <configuration>
@@ -807,7 +817,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -816,10 +826,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireUpperBoundDeps/>
                 <requirePluginVersions/>
@@ -998,7 +1008,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -1009,7 +1019,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <doclint>${tidemark.doclint}</doclint>
               <quiet>true</quiet>

@@ -74,7 +74,7 @@
     <dependency>
       <groupId>org.scala-lang</groupId>
       <artifactId>scala-library</artifactId>
-      <version>2.13.15</version>
+      <version>2.13.18</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

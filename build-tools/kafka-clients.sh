@@ -4,7 +4,8 @@
 : "${root:?}" "${cache:?}"
 readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4 old_client_version=2.8.2 serializers_version=1.10.1
 # Debian's librdkafka has no share consumer. Confluent's npm package of the second version carries the source of the first.
-readonly librdkafka_version=2.15.1 librdkafka_package_version=1.10.1
+readonly librdkafka_version=2.16.0 librdkafka_package_version=1.11.1
+readonly required_node=26
 readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard libfaketime
   libsasl2-modules-gssapi-mit python3-gssapi)
 
@@ -34,9 +35,16 @@ provide_other_clients() {
   local complete=true
   export TIDEMARK_KAFKA_CLIENTS=$cache
   install_kafka_packages || complete=false
-  cached "kafkajs-$kafkajs_version" download_npm "kafkajs@$kafkajs_version" || complete=false
+  { has_node && cached "kafkajs-$kafkajs_version" download_npm "kafkajs@$kafkajs_version"; } || complete=false
   cached "kafka-clients-$old_client_version" download_old_client || complete=false
   "$complete"
+}
+
+# Says what is missing, and fails, unless Node.js is new enough. Debian's is not.
+has_node() {
+  [[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge "$required_node" ] && command -v npm >/dev/null && return 0
+  say "the tests with kafkajs need Node.js $required_node or newer (node and npm on PATH)"
+  return 1
 }
 
 # cached NAME COMMAND...: unless the cache has the directory NAME, fills it with COMMAND, whose last argument is a work directory.
@@ -80,7 +88,6 @@ install_kafka_packages() {
   for package in "${kafka_packages[@]}"; do
     [ "$(dpkg-query -Wf '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
   done
-  command -v npm >/dev/null || missing+=(npm)
   [ "${#missing[@]}" != 0 ] || return 0
   if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
     say "the tests with Kafka's clients need packages of Debian: sudo apt-get update && sudo apt-get install ${missing[*]}"

@@ -2,10 +2,9 @@
 # Sourced with $root set to the repository, after build-tools/setup.sh: provides the released versions, which the compatibility tests
 # compare with, and buf. They are kept in the user's cache, because none of them changes.
 
-: "${root:?}"
+: "${root:?}" "${cache:?}"
 # Oldest first. Release.java of system-tests names the same commits.
-readonly release_commits=(1dc6bbf1 0082c5d4 3f3b5f43) buf_version=1.75.0
-readonly cache=${XDG_CACHE_HOME:-${HOME:-$root/target}/.cache}/tidemark-build
+readonly release_commits=(1dc6bbf1 0082c5d4 3f3b5f43) buf_version=1.76.0
 
 # Exports TIDEMARK_RELEASES: a directory with a release-COMMIT for each release. Fails if one could not be provided.
 provide_releases() {
@@ -57,10 +56,7 @@ provide_buf() {
 }
 
 download_buf() (
-  if ! command -v npm >/dev/null; then
-    [ "$(id -u)" = 0 ] || { echo "needs buf or npm on PATH"; exit 1; }
-    apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends npm || exit
-  fi
+  command -v npm >/dev/null || { echo "needs buf or npm on PATH"; exit 1; }
   mkdir -p "$cache" && work=$(mktemp -d "$1.XXXXXX") || exit
   trap 'rm -rf "$work"' EXIT
   machine=$(uname -m)

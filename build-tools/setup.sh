@@ -3,13 +3,16 @@
 # Everything said here goes to stderr; stdout belongs to the command that the user asked for.
 
 : "${root:?}"
-readonly required_java=17
+readonly required_java=25 required_maven=3.10
+# Downloaded where the system's Maven is older, as Debian's is.
+readonly maven_version=3.10.3 maven_sha256=b1700e1b386c37af31b844749c33b478b7074646af6bd7f399eede47538176a1
+readonly cache=${XDG_CACHE_HOME:-${HOME:-$root/target}/.cache}/tidemark-build
 
 # Options for Maven's JVM, beside those of .mvn/jvm.config. It would verify the classes of every plugin, and those of Error Prone anew for
-# each module. Debian's Maven would end its output with an escape sequence.
+# each module.
 huge_pages=''
 if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
-maven_jvm="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djansi.noreset=true $huge_pages"
+maven_jvm="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote $huge_pages"
 
 say() { printf 'tidemark: %s\n' "$*" >&2; }
 
@@ -34,43 +37,60 @@ find_jdk() {
   return 1
 }
 
-have_tools() { find_jdk && command -v mvn >/dev/null; }
+# Whether the mvn on PATH is new enough. After find_jdk.
+is_maven_current() {
+  local found
+  found=$(mvn -B --version 2>/dev/null </dev/null | sed -n 's/^[^ ]*Apache Maven \([0-9.]*\).*/\1/p')
+  printf '%s\n' "$required_maven" "$found" | sort -CV
+}
 
 # Ends the script with 69 unless a JDK and Maven are there or can be installed.
 require_tools() {
-  have_tools && return 0
-  if ! command -v apt-get >/dev/null; then
-    say "needs a JDK $required_java or newer (javac on PATH, or JAVA_HOME) and Maven 3.8.7 or newer (mvn on PATH): install them and try again"
-    exit 69
+  local own=$cache/maven-$maven_version
+  { find_jdk && command -v mvn >/dev/null; } || install_tools
+  ! is_maven_current || return 0
+  if [ ! -d "$own" ]; then
+    say "the Maven on PATH is older than $required_maven: downloading $maven_version into $cache, once"
+    logged maven.log download_maven "$own"
   fi
-  if [ "$(id -u)" != 0 ]; then
-    say "needs a JDK $required_java or newer and Maven; install them and try again:"
-    say "  sudo apt-get update && sudo apt-get install openjdk-$required_java-jdk-headless maven"
-    exit 69
-  fi
-  install_tools
-  have_tools || { say "installed the packages but still found no JDK $required_java or no Maven"; exit 69; }
+  PATH=$own/bin:$PATH
 }
 
 install_tools() {
+  local jdk=openjdk-$required_java-jdk-headless packages=()
+  local needs="needs a JDK $required_java or newer (javac on PATH, or JAVA_HOME) and Maven (mvn on PATH)"
+  find_jdk || packages+=("$jdk")
+  command -v mvn >/dev/null || packages+=(maven)
+  if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
+    say "$needs: install them and try again. On Debian 13:"
+    say "  sudo apt-get update && sudo apt-get install ${packages[*]}"
+    exit 69
+  fi
   export DEBIAN_FRONTEND=noninteractive
   say "no JDK $required_java or Maven found: running apt-get update"
   logged apt.log apt-get update -q
-  local packages=()
-  if ! find_jdk; then
-    # Newer systems have left 17 behind; their default is newer still.
-    if apt-cache show "openjdk-$required_java-jdk-headless" >/dev/null 2>&1; then
-      packages+=("openjdk-$required_java-jdk-headless")
-    else
-      packages+=(default-jdk-headless)
-    fi
+  if ! find_jdk && ! apt-cache show "$jdk" >/dev/null 2>&1; then
+    say "$needs. This system has no package $jdk, which came with Debian 13: install another JDK $required_java and try again"
+    exit 69
   fi
   # Java trusts the system's certificates through this package.
   packages+=(ca-certificates-java)
-  command -v mvn >/dev/null || packages+=(maven)
   say "installing ${packages[*]} (about 300 MB on a bare system)"
   logged apt.log apt-get install -yq --no-install-recommends "${packages[@]}"
+  find_jdk || { say "installed the packages but still found no JDK $required_java"; exit 69; }
 }
+
+# download_maven DIRECTORY: with the older Maven, so that the user's mirrors and proxies apply.
+download_maven() (
+  mkdir -p "$cache" && work=$(mktemp -d "$1.XXXXXX") || exit
+  trap 'rm -rf "$work"' EXIT
+  archive=apache-maven-$maven_version-bin.tar.gz
+  cd "$work" && mvn -B -ntp org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory=. \
+    "-Dartifact=org.apache.maven:apache-maven:$maven_version:tar.gz:bin" 9<&- &&
+    sha256sum --check <<<"$maven_sha256  $archive" && tar -xzf "$archive" || exit
+  # Another clone may have finished the same download meanwhile.
+  mv -T "apache-maven-$maven_version" "$1" || [ -d "$1" ]
+)
 
 readonly python_example=$root/examples/python
 

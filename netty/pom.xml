@@ -187,7 +187,7 @@
             </goals>
             <configuration>
               <outputDirectory>${relocated.stamps}</outputDirectory>
-              <overwrite>true</overwrite>
+              <changeDetection>always</changeDetection>
               <resources>
                 <resource>
                   <directory>${project.basedir}/..</directory>

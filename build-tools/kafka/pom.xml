@@ -77,7 +77,7 @@
         <dependency>
           <groupId>org.bouncycastle</groupId>
           <artifactId>bcpkix-jdk18on</artifactId>
-          <version>1.80</version>
+          <version>1.87</version>
         </dependency>
       </dependencies>
     </profile>

@@ -2,7 +2,7 @@
 # Hosts for the acceptance run: containers that boot their own systemd from overlays of one bare Debian, and are reached by ssh.
 
 readonly hosts_cache=${TIDEMARK_ACCEPTANCE_CACHE:-/var/cache/tidemark-acceptance}
-readonly image=$hosts_cache/bookworm
+readonly image=$hosts_cache/trixie
 readonly subnet=10.77.0
 
 # The Debian mirror that this machine's apt uses.
@@ -16,15 +16,15 @@ make_image() {
   [ ! -e "$image.ready" ] || return 0
   local mirror=${DEBIAN_MIRROR:-$(mirror)} isolated=(unshare --mount --pid --fork --kill-child)
   [[ $mirror = http* ]] || { say "apt names no Debian mirror: run apt-get update, or set DEBIAN_MIRROR"; exit 69; }
-  say "making a bare Debian 12 in $image (once, some minutes)"
+  say "making a bare Debian 13 in $image (once, some minutes)"
   rm -rf --one-file-system "$image"
   mkdir -p "$image/etc/dpkg/dpkg.cfg.d"
   echo force-unsafe-io >"$image/etc/dpkg/dpkg.cfg.d/unsafe-io"
   logged debootstrap.log "${isolated[@]}" debootstrap --variant=minbase \
-    --include=systemd,systemd-sysv,dbus,openssh-server,python3,python3-apt,ca-certificates bookworm "$image" "$mirror"
+    --include=systemd,systemd-sysv,dbus,openssh-server,python3,python3-apt,ca-certificates trixie "$image" "$mirror"
   apt-config dump | sed -nE '/^Acquire::(https?::Proxy|Check-)/p' >"$image/etc/apt/apt.conf.d/90acquire"
   logged debootstrap.log "${isolated[@]}" chroot "$image" sh -ec 'apt-get clean; apt-get update -o Acquire::Languages=none
-    apt-get install -y --download-only --no-install-recommends openjdk-17-jre-headless prometheus'
+    apt-get install -y --download-only --no-install-recommends openjdk-21-jre-headless openjdk-25-jre-headless prometheus'
   : >"$image/etc/machine-id"
   : >"$image/etc/resolv.conf"
   touch "$image.ready"

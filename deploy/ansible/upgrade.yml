@@ -7,6 +7,10 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: Install the packages
+      ansible.builtin.import_role: {name: common, tasks_from: packages}
+      when: not rolling_back | default(false)
+
     - name: Copy
       ansible.builtin.import_role: {name: common, tasks_from: stage}
       when: not rolling_back | default(false)
@@ -14,6 +18,11 @@
     - name: Show the version
       ansible.builtin.debug:
         msg: the host is to run {{ tidemark_release }}
+
+    - name: Require a Java that runs the version
+      ansible.builtin.command: "{{ tidemark_release }}/bin/tidemark --version"
+      environment: {TIDEMARK_ARCHIVE: "off"}
+      changed_when: false
 
     - name: Validate the broker's settings with the new version
       ansible.builtin.command: "{{ tidemark_release }}/bin/tidemark-server --check-config --config /etc/tidemark/server.properties"

@@ -76,6 +76,7 @@
         <exclude>com.squareup.wire:*</exclude>
         <exclude>org.apache.avro:*</exclude>
         <exclude>org.jetbrains.kotlin:*</exclude>
+        <exclude>tools.jackson.core:*</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -92,6 +93,7 @@
         <include>com.squareup.wire:*</include>
         <include>org.apache.avro:*</include>
         <include>org.jetbrains.kotlin:*</include>
+        <include>tools.jackson.core:*</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -16,7 +16,8 @@ tidemark_certificate_days: 365
 tidemark_autopilot_initial_mode: "on"
 
 tidemark_prefix: /opt/tidemark
-tidemark_packages: [openjdk-17-jre-headless, openssl]
+# Installed by install.yml and upgrade.yml. Debian 12 has no Java 25: there, name a package from a source of your own.
+tidemark_packages: [openjdk-25-jre-headless, openssl]
 tidemark_update_apt_cache: true
 
 tidemark_bind_address: 0.0.0.0

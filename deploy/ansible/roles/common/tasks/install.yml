@@ -1,8 +1,5 @@
-- name: Install Java
-  ansible.builtin.apt:
-    name: "{{ tidemark_packages }}"
-    install_recommends: false
-    update_cache: "{{ tidemark_update_apt_cache }}"
+- name: Install the packages
+  ansible.builtin.import_tasks: packages.yml
 
 - name: Look for an installed version
   ansible.builtin.stat:

@@ -52,15 +52,14 @@ run() (
 
 # A JVM trusts the archive's contents, and a short one would end it: so it is read in full once, and fsynced.
 make_archive() {
-  local training=io.tidemark.cli.start.ArchiveTraining tool=io.tidemark.cli.Tidemark
-  [ "$kind" = cli ] || training=io.tidemark.testkit.ServerTraining
-  if [[ $name = *.aot ]]; then
-    run "$training" '' -XX:AOTMode=record "-XX:AOTConfiguration=$work/aot" &&
+  local tool=io.tidemark.cli.Tidemark
+  if [ "$kind" = server ]; then
+    run io.tidemark.testkit.ServerTraining '' -XX:AOTMode=record "-XX:AOTConfiguration=$work/aot" &&
       run "$tool" '' -XX:AOTMode=create "-XX:AOTConfiguration=$work/aot" "-XX:AOTCache=$fresh" &&
       run "$tool" --version "-XX:AOTCache=$fresh" -XX:AOTMode=on -XX:+VerifySharedSpaces
   else
     # A static archive in two steps, for a dynamic one takes no classes of the age of picocli's.
-    run "$training" '' -XX:TieredStopAtLevel=1 "-XX:DumpLoadedClassList=$work/classes" &&
+    run io.tidemark.cli.start.ArchiveTraining '' -XX:TieredStopAtLevel=1 "-XX:DumpLoadedClassList=$work/classes" &&
       run "$tool" '' -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$fresh" &&
       run "$tool" --version "-XX:SharedArchiveFile=$fresh" -Xshare:on -XX:+VerifySharedSpaces
   fi && sync "$fresh"

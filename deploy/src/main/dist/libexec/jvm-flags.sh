@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# The JVM flags that depend on the host: on its version of Java, on its memory, and on how its temporary directory is mounted.
+# The JVM flags that all processes share, and those that depend on the host: on its memory, and on how its temporary directory is mounted.
 
 # java_version JAVA: prints the major version, or nothing. The release file has it without the cost of starting a JVM;
 # a wrapper script, as version managers install, has no such file.
@@ -12,14 +12,8 @@ java_version() {
   fi
 }
 
-# find_access_flags VERSION: sets access_flags. The codecs and Netty load native code, and protobuf and Netty use
-# sun.misc.Unsafe; from Java 24 on each prints a warning unless it is allowed.
-find_access_flags() {
-  access_flags=()
-  if [ "${1:-17}" -ge 24 ]; then
-    access_flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
-  fi
-}
+# The codecs and Netty load native code, and protobuf and Netty use sun.misc.Unsafe. Java warns of each unless it is allowed.
+access_flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 
 # Until the JDK's updates of November 2026, malformed text can make the compiled Base64 decoder write past its array
 # (CVE-2026-114938). Our own code checks text first; this flag covers libraries. HotSpot knows it on every architecture.

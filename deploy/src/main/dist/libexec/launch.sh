@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the commands in bin/: finds Java 17 or newer and starts a main class in this process.
+# Sourced by the commands in bin/: finds Java 25 or newer and starts a main class in this process.
 #
 #   JAVA_HOME           the Java to use; else the one on PATH
 #   TIDEMARK_HEAP_OPTS  heap flags instead of the command's own, such as "-Xms4g -Xmx4g"
@@ -20,22 +20,23 @@ java_wrapper=()
 # shellcheck source=deploy/src/main/dist/libexec/jvm-flags.sh
 . "$TIDEMARK_HOME/libexec/jvm-flags.sh"
 
-# Sets java and version to those of a Java that is new enough, or says what is missing and ends the command with 69.
+# Sets java to a Java that is new enough, or says what is missing and ends the command with 69.
 find_java() {
+  local version
   if [ -n "${JAVA_HOME:-}" ]; then
     java=$JAVA_HOME/bin/java
   else
     java=$(command -v java || true)
   fi
   if [ ! -x "$java" ]; then
-    echo "${0##*/}: found no java${JAVA_HOME:+ in JAVA_HOME=$JAVA_HOME}: install a Java 17 runtime (Debian: openjdk-17-jre-headless) or set JAVA_HOME" >&2
+    echo "${0##*/}: found no java${JAVA_HOME:+ in JAVA_HOME=$JAVA_HOME}: install a Java 25 runtime (Debian 13: openjdk-25-jre-headless) or set JAVA_HOME" >&2
     exit 69
   fi
   java=$(readlink -f "$java")
   release=${java%/bin/java}/release
   version=$(java_version "$java")
-  if [ "${version:=17}" -lt 17 ]; then
-    echo "${0##*/}: needs Java 17 or newer, and $java is Java $version: set JAVA_HOME" >&2
+  if [ "${version:=25}" -lt 25 ]; then
+    echo "${0##*/}: needs Java 25 or newer, and $java is Java $version: set JAVA_HOME" >&2
     exit 69
   fi
 }
@@ -58,7 +59,6 @@ launch() {
     shift
   done
   shift
-  find_access_flags "$version"
   find_tmpdir_flags
   # shellcheck disable=SC2086
   exec "${java_wrapper[@]}" "$java" ${TIDEMARK_HEAP_OPTS:-$heap} "${access_flags[@]}" "${safety_flags[@]}" "${flags[@]}" -Dfile.encoding=UTF-8 \
@@ -130,12 +130,12 @@ launch_cli_main() {
 }
 
 # archive_name cli|server: prints the name of the class-data archive for these jars and this Java. After find_java.
-# From Java 25 on the servers have an ahead-of-time cache, which also holds linked classes and method profiles.
+# The servers have an ahead-of-time cache, which also holds linked classes and method profiles.
 # All builds give their jars the same time, so the JVM would take a changed jar of the same size for the old one: the contents
 # of our own count too.
 archive_name() {
   local key suffix=jsa
-  if [ "$1" = server ] && [ "$version" -ge 25 ]; then suffix=aot; fi
+  if [ "$1" = server ]; then suffix=aot; fi
   key=$({
     stat -L -c '%n %s %Y' "$java" "$TIDEMARK_HOME"/lib/{,cli/}*.jar || true
     cksum "$TIDEMARK_HOME"/lib/tidemark-*.jar || true
@@ -166,10 +166,7 @@ find_server_archive() {
     echo "${0##*/}: $archive is damaged and is not used: run libexec/archive-classes.sh --server" >&2
     return 0
   fi
-  case $archive in
-    *.aot) archive_flags=("-XX:AOTCache=$archive" '-Xlog:aot*=off') ;;
-    *) archive_flags=("-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off') ;;
-  esac
+  archive_flags=("-XX:AOTCache=$archive" '-Xlog:aot*=off')
 }
 
 # Sets archive_flag to the JVM flag for the class-data archive, which halves the start of the command line; empty if there

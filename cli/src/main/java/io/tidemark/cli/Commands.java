@@ -102,9 +102,9 @@ final class Commands {
     private static CommandLine along(Class<?> type, List<String> words) {
         if (!words.isEmpty()) {
             for (Class<?> child : type.getAnnotation(Command.class).subcommands()) {
-                if (child.getAnnotation(Command.class).name().equals(words.get(0))) {
+                if (child.getAnnotation(Command.class).name().equals(words.getFirst())) {
                     return new CommandLine(CommandSpec.create())
-                            .addSubcommand(words.get(0), along(child, words.subList(1, words.size())));
+                            .addSubcommand(words.getFirst(), along(child, words.subList(1, words.size())));
                 }
             }
         }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         footer = {"  source <(tidemark completion bash)", "  tidemark completion fish | source"},
         subcommands = {CompletionCommand.Bash.class, CompletionCommand.Zsh.class, CompletionCommand.Fish.class})
 public final class CompletionCommand {
-    private abstract static class Shell implements Callable<Integer> {
+    abstract static class Shell implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 

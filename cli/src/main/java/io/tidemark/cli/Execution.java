@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Runs a parsed command, and reports its failure. These are not lambdas, because Java 17 archives none for an interface of picocli's
+ * Runs a parsed command, and reports its failure. These are not lambdas, because Java archives none for an interface of picocli's
  * class-file version, and would generate them at each start.
  */
 final class Execution implements IExecutionStrategy, IParameterExceptionHandler, IExecutionExceptionHandler {

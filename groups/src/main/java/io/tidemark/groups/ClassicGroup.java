@@ -137,7 +137,7 @@ final class ClassicGroup extends Group implements ClassicHost {
     private void checkJoin(Join request, ClassicMember value, @Nullable Member known) {
         ClassicJoins.check(this, request, value);
         List<ClassicMember> all = valuesWith(known, value);
-        var unused = ClassicJoins.preferred(value.protocols(), name -> ClassicJoins.isCommon(name, all));
+        var _ = ClassicJoins.preferred(value.protocols(), name -> ClassicJoins.isCommon(name, all));
     }
 
     private void admit(Join request, ClassicMember value, boolean getsOnlyAnId) {
@@ -278,7 +278,7 @@ final class ClassicGroup extends Group implements ClassicHost {
             // Only absent static members remain. They return, or their sessions expire.
             return;
         }
-        leader = joined.contains(leader) ? leader : joined.get(0);
+        leader = joined.contains(leader) ? leader : joined.getFirst();
         protocol =
                 ClassicJoins.elect(members.values().stream().map(m -> m.value).toList());
         generation++;
@@ -533,7 +533,7 @@ final class ClassicGroup extends Group implements ClassicHost {
     /** Producers treat REBALANCE_IN_PROGRESS as fatal, so the generation alone decides. */
     @Override
     void admitCommitInTransaction(CommitOffsets request) {
-        var unused = member(request.member(), request.epoch());
+        var _ = member(request.member(), request.epoch());
     }
 
     @Override
@@ -561,7 +561,7 @@ final class ClassicGroup extends Group implements ClassicHost {
 
     private @Nullable SortedSet<String> topicsOf(ClassicMember member) {
         return Objects.requireNonNullElse(
-                        member.protocol(protocol), member.protocols().get(0))
+                        member.protocol(protocol), member.protocols().getFirst())
                 .topics();
     }
 

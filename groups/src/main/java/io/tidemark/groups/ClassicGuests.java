@@ -120,7 +120,7 @@ final class ClassicGuests implements ClassicHost {
         String id = request.member().memberId();
         ConsumerMember guest = guest(request.member(), request.generation());
         String protocol = Objects.requireNonNullElse(
-                request.protocol(), guest.protocols().get(0).name());
+                request.protocol(), guest.protocols().getFirst().name());
         Refusal.unless(
                 (request.protocolType() == null || group.protocolType().equals(request.protocolType()))
                         && supports(guest, protocol),

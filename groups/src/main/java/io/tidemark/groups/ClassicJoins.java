@@ -62,7 +62,7 @@ final class ClassicJoins {
 
     /** Each member votes for the first of its protocols that all support. */
     static String elect(List<ClassicMember> voters) {
-        List<String> common = voters.get(0).protocols().stream()
+        List<String> common = voters.getFirst().protocols().stream()
                 .map(Protocol::name)
                 .filter(name -> isCommon(name, voters))
                 .toList();

@@ -41,22 +41,24 @@ public final class Footprint {
     }
 
     static long of(Value value) {
-        if (value instanceof Offset offset) {
-            return 2L * (offset.metadata().length() + offset.link().length());
-        } else if (value instanceof ClassicMember member) {
-            long names = member.protocols().stream()
-                    .mapToLong(p -> 2 + ownNames(p.topics()))
-                    .sum();
-            return MEMBER + 2 * member.size() + TOPIC_NAME * names;
-        } else if (value instanceof ConsumerMember member) {
-            long names = member.topicSets().mapToLong(Footprint::ownNames).sum();
-            return MEMBER + 4 * member.size() + TOPIC_NAME * names;
-        } else if (value instanceof ShareRecords.ShareMember member) {
-            return MEMBER + 2 * member.size() + TOPIC_NAME * member.topics().size();
-        } else if (value instanceof TopicList list) {
-            return 2 * list.size() + TOPIC_NAME * list.names().size();
-        }
-        return 2 * value.size();
+        return switch (value) {
+            case Offset offset ->
+                2L * (offset.metadata().length() + offset.link().length());
+            case ClassicMember member -> {
+                long names = member.protocols().stream()
+                        .mapToLong(p -> 2 + ownNames(p.topics()))
+                        .sum();
+                yield MEMBER + 2 * member.size() + TOPIC_NAME * names;
+            }
+            case ConsumerMember member -> {
+                long names = member.topicSets().mapToLong(Footprint::ownNames).sum();
+                yield MEMBER + 4 * member.size() + TOPIC_NAME * names;
+            }
+            case ShareRecords.ShareMember member ->
+                MEMBER + 2 * member.size() + TOPIC_NAME * member.topics().size();
+            case TopicList list -> 2 * list.size() + TOPIC_NAME * list.names().size();
+            default -> 2 * value.size();
+        };
     }
 
     private static long ownNames(@Nullable SortedSet<String> topics) {

@@ -65,34 +65,34 @@ final class GroupRouter {
 
     private Response respond(GroupRequest request) {
         String id = request.group();
-        if (request instanceof Heartbeat heartbeat) {
-            return classicHeartbeat(heartbeat);
-        } else if (request instanceof Leave leave) {
-            Group group = groups.findOrEmpty(id);
-            return group instanceof ConsumerGroup consumers
-                    ? consumers.leave(leave)
-                    : ((ClassicGroup) group).leave(leave);
-        } else if (request instanceof ConsumerHeartbeat heartbeat) {
-            return consumerHeartbeat(heartbeat);
-        } else if (request instanceof CommitOffsets commit) {
-            Group group = commit.epoch() < 0 ? groups.findOrCreate(id) : groups.existing(id);
-            heldJoins.onCommit(group, commit);
-            return groups.update(group, () -> offsets.commit(group, commit));
-        } else if (request instanceof CommitInTransaction commit) {
-            Group group = commit.commit().epoch() < 0 ? groups.findOrCreate(id) : groups.existing(id);
-            heldJoins.onCommit(group, commit.commit());
-            return groups.update(group, () -> pendingOffsets.commit(group, commit));
-        } else if (request instanceof FetchOffsets fetch) {
-            return offsets.fetch(groups.findOrEmpty(id), fetch);
-        } else if (request instanceof DeleteOffsets delete) {
-            Group group = groups.existing(id);
-            return groups.update(group, () -> offsets.delete(group, delete));
-        } else if (request instanceof ShareRequest share) {
-            return respondAsQueue(share);
-        }
-        return request instanceof GroupEvent.Validation validation
-                ? validate(validation)
-                : groups.existing(id).describe();
+        return switch (request) {
+            case Heartbeat heartbeat -> classicHeartbeat(heartbeat);
+            case Leave leave -> {
+                Group group = groups.findOrEmpty(id);
+                yield group instanceof ConsumerGroup consumers
+                        ? consumers.leave(leave)
+                        : ((ClassicGroup) group).leave(leave);
+            }
+            case ConsumerHeartbeat heartbeat -> consumerHeartbeat(heartbeat);
+            case CommitOffsets commit -> {
+                Group group = commit.epoch() < 0 ? groups.findOrCreate(id) : groups.existing(id);
+                heldJoins.onCommit(group, commit);
+                yield groups.update(group, () -> offsets.commit(group, commit));
+            }
+            case CommitInTransaction commit -> {
+                Group group = commit.commit().epoch() < 0 ? groups.findOrCreate(id) : groups.existing(id);
+                heldJoins.onCommit(group, commit.commit());
+                yield groups.update(group, () -> pendingOffsets.commit(group, commit));
+            }
+            case FetchOffsets fetch -> offsets.fetch(groups.findOrEmpty(id), fetch);
+            case DeleteOffsets delete -> {
+                Group group = groups.existing(id);
+                yield groups.update(group, () -> offsets.delete(group, delete));
+            }
+            case ShareRequest share -> respondAsQueue(share);
+            case GroupEvent.Validation validation -> validate(validation);
+            default -> groups.existing(id).describe();
+        };
     }
 
     private Response respondAsQueue(ShareRequest request) {

@@ -149,44 +149,49 @@ public final class GroupShard {
         shard.now = now;
         shard.warnings.clear();
         shard.memory.bytesElsewhere = heapBytesElsewhere;
-        if (event instanceof GroupRequest request) {
-            try {
-                router.handle(request);
-            } catch (Refusal refusal) {
-                shard.reply(new Reply(request.token(), refusal.response(), List.of(request.group()), false));
+        switch (event) {
+            case GroupRequest request -> {
+                try {
+                    router.handle(request);
+                } catch (Refusal refusal) {
+                    shard.reply(new Reply(request.token(), refusal.response(), List.of(request.group()), false));
+                }
             }
-        } else if (event instanceof ListGroups request) {
-            List<Listing> listings = groups.all().values().stream()
-                    .map(g -> new Listing(g.stored.id, g.type(), g.protocolType(), g.state()))
-                    .toList();
-            shard.reply(new Reply(request.token(), new Listed(listings), List.of(), true));
-        } else if (event instanceof DeleteGroups request) {
-            SortedMap<String, Response> results = new TreeMap<>();
-            request.groups().forEach(id -> results.put(id, groups.delete(id)));
-            shard.reply(new Reply(request.token(), new Deleted(results), List.copyOf(request.groups()), false));
-        } else if (event instanceof EndTransaction request) {
-            shard.reply(new Reply(request.token(), end(request.marker()), List.of(), true));
-        } else if (event instanceof GroupEvent.CopyOffsets request) {
-            GroupCopy copy = request.copy();
-            shard.reply(new Reply(request.token(), unlessRefused(() -> copy(copy)), List.of(copy.group()), false));
-        } else if (event instanceof GroupEvent.ForgetOffsets request) {
-            shard.reply(new Reply(request.token(), unlessRefused(() -> forget(request)), List.of(), true));
-        } else if (event instanceof Abandoned abandoned) {
-            String id = shard.deferred.get(abandoned.token());
-            if (id != null && !heldJoins.end(id, abandoned.token())) {
-                classic(id).abandon(abandoned.token());
+            case ListGroups request -> {
+                List<Listing> listings = groups.all().values().stream()
+                        .map(g -> new Listing(g.stored.id, g.type(), g.protocolType(), g.state()))
+                        .toList();
+                shard.reply(new Reply(request.token(), new Listed(listings), List.of(), true));
             }
-        } else if (event instanceof TopicsChanged changed) {
-            long linksVersion = shard.topics.links().version();
-            shard.topics = changed.topics();
-            shard.topicsVersion++;
-            if (shard.topics.links().version() != linksVersion) {
-                copies.checkAll(groups.all().values());
+            case DeleteGroups request -> {
+                SortedMap<String, Response> results = new TreeMap<>();
+                request.groups().forEach(id -> results.put(id, groups.delete(id)));
+                shard.reply(new Reply(request.token(), new Deleted(results), List.copyOf(request.groups()), false));
             }
-        } else if (event instanceof Evict) {
-            shard.idle.next(now.monotonicMs()).ifPresent(oldest -> evict(oldest.getKey()));
-        } else {
-            tick();
+            case EndTransaction request ->
+                shard.reply(new Reply(request.token(), end(request.marker()), List.of(), true));
+            case GroupEvent.CopyOffsets request -> {
+                GroupCopy copy = request.copy();
+                shard.reply(new Reply(request.token(), unlessRefused(() -> copy(copy)), List.of(copy.group()), false));
+            }
+            case GroupEvent.ForgetOffsets request ->
+                shard.reply(new Reply(request.token(), unlessRefused(() -> forget(request)), List.of(), true));
+            case Abandoned abandoned -> {
+                String id = shard.deferred.get(abandoned.token());
+                if (id != null && !heldJoins.end(id, abandoned.token())) {
+                    classic(id).abandon(abandoned.token());
+                }
+            }
+            case TopicsChanged changed -> {
+                long linksVersion = shard.topics.links().version();
+                shard.topics = changed.topics();
+                shard.topicsVersion++;
+                if (shard.topics.links().version() != linksVersion) {
+                    copies.checkAll(groups.all().values());
+                }
+            }
+            case Evict _ -> shard.idle.next(now.monotonicMs()).ifPresent(oldest -> evict(oldest.getKey()));
+            default -> tick();
         }
         return shard.finish();
     }

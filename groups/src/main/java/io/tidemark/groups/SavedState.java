@@ -42,7 +42,7 @@ record SavedState(Progress progress, @Nullable Base base) {
         }
         long start = runs.isEmpty()
                 ? state.next()
-                : Math.min(state.next(), runs.get(0).first());
+                : Math.min(state.next(), runs.getFirst().first());
         boolean needsLeader = runs.stream().anyMatch(run -> run.status() != Status.AVAILABLE || run.delayMs() > 0);
         return new SavedState(
                 new Progress(topic, fence, start, state.next(), delta, state.epochs(), state.givenUp(), needsLeader),

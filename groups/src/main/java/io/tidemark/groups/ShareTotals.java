@@ -24,7 +24,8 @@ public record ShareTotals(long start, long next, long unfinished, long held, lon
             delayed += run.status() == Status.AVAILABLE && run.delayMs() > 0 ? run.size() : 0;
             dead += run.status() == Status.DEAD ? run.size() : 0;
         }
-        long start = state.runs().isEmpty() ? state.next() : state.runs().get(0).first();
+        long start =
+                state.runs().isEmpty() ? state.next() : state.runs().getFirst().first();
         return new ShareTotals(start, state.next(), unfinished, held, delayed, dead, state.givenUp());
     }
 }

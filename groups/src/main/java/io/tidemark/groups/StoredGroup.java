@@ -132,16 +132,15 @@ final class StoredGroup {
 
     /** Whether a loaded value belongs to a group with this head. Like offsets, a queue's states outlast a head that cannot be decoded. */
     boolean hasHeadFor(Value value) {
-        if (value instanceof ClassicMember) {
-            return head instanceof GroupRecord.ClassicHead;
-        } else if (value instanceof ConsumerMember) {
-            return head instanceof GroupRecord.ConsumerHead;
-        } else if (value instanceof ShareRecords.ShareMember) {
-            return head instanceof GroupRecord.ShareHead;
-        }
-        return !(value instanceof GroupRecord.ShareValue)
-                || head instanceof GroupRecord.ShareHead
-                || (head == null && offsets.size() == copies);
+        return switch (value) {
+            case ClassicMember _ -> head instanceof GroupRecord.ClassicHead;
+            case ConsumerMember _ -> head instanceof GroupRecord.ConsumerHead;
+            case ShareRecords.ShareMember _ -> head instanceof GroupRecord.ShareHead;
+            default ->
+                !(value instanceof GroupRecord.ShareValue)
+                        || head instanceof GroupRecord.ShareHead
+                        || (head == null && offsets.size() == copies);
+        };
     }
 
     boolean exists() {

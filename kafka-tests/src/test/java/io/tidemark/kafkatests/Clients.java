@@ -95,7 +95,7 @@ public final class Clients {
 
     /** The directory with the library and the header of a librdkafka that has a share consumer. Only slow tests get it. */
     static Path librdkafka() {
-        return provided("librdkafka-2.15.1");
+        return provided("librdkafka-2.16.0");
     }
 
     /** Skips the test unless {@code present}; in CI, fails it. */

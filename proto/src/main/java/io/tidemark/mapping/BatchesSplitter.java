@@ -41,7 +41,7 @@ final class BatchesSplitter {
     }
 
     private Split split(int partitionsField, int batchesField) throws IOException {
-        var unused = input.pushLimit(message.limit());
+        var _ = input.pushLimit(message.limit());
         int keptTo = 0;
         while (!input.isAtEnd()) {
             int tag = input.readTag();

@@ -118,7 +118,7 @@ public final class GrpcTarget {
         private void deliver(StatusOr<List<EquivalentAddressGroup>> found) {
             resolving = false;
             if (listener != null) {
-                var unused = listener.onResult2(
+                var _ = listener.onResult2(
                         ResolutionResult.newBuilder().setAddressesOrError(found).build());
             }
         }

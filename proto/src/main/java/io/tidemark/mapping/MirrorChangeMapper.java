@@ -15,42 +15,42 @@ public final class MirrorChangeMapper {
     public static AlterMirrorRequest toWire(MirrorChange change, boolean validateOnly) {
         AlterMirrorRequest.Builder wire =
                 AlterMirrorRequest.newBuilder().setLink(change.link()).setValidateOnly(validateOnly);
-        if (change instanceof MirrorChange.CreateLink create) {
-            wire.setCreateLink(MirrorLinkMapper.toWire(create.wanted()));
-        } else if (change instanceof MirrorChange.AlterLink alter) {
-            AlterMirrorRequest.AlterLink.Builder altered = wire.getAlterLinkBuilder();
-            alter.scope().map(MirrorLinkMapper::toWire).ifPresent(altered::setScope);
-            alter.bytesPerSecond().ifPresent(altered::setBytesPerSecond);
-            alter.isPaused().ifPresent(altered::setPaused);
-        } else if (change instanceof MirrorChange.DeleteLink) {
-            wire.setDeleteLink(AlterMirrorRequest.DeleteLink.getDefaultInstance());
-        } else if (change instanceof MirrorChange.Resume resume) {
-            wire.getResumeBuilder()
-                    .addAllTopics(resume.topics())
-                    .setAcceptsMissedTombstones(resume.acceptsMissedTombstones());
-        } else if (change instanceof MirrorChange.Restart restart) {
-            wire.getRestartBuilder().setTopic(restart.topic()).putAllOffsets(restart.offsets());
-        } else if (change instanceof MirrorChange.Truncate truncate) {
-            AlterMirrorRequest.Truncate.Builder truncated = wire.getTruncateBuilder()
-                    .setTopic(truncate.topic())
-                    .putAllOffsets(truncate.offsets())
-                    .putAllLogEnds(truncate.logEnds());
-            truncate.sourceTopicId().map(UUID::toString).ifPresent(truncated::setSourceTopicId);
-        } else if (change instanceof MirrorChange.Switch switched) {
-            wire.getSwitchTopicsBuilder()
-                    .addAllTopics(switched.topics())
-                    .setFailover(switched.isFailover())
-                    .addAllProvenEpochs(CutoverMapper.epochsToWire(switched.provenEpochs()));
-        } else if (change instanceof MirrorChange.CancelSwitch cancel) {
-            wire.getCancelSwitchBuilder().addAllTopics(cancel.topics());
-        } else if (change instanceof MirrorChange.Reverse reverse) {
-            wire.getReverseBuilder()
-                    .setTopic(reverse.topic())
-                    .setSourceTopicId(reverse.sourceTopicId().toString())
-                    .putAllOffsets(reverse.offsets())
-                    .putAllLogEnds(reverse.logEnds());
-        } else {
-            throw new IllegalArgumentException("a link adds its topics itself: change its scope");
+        switch (change) {
+            case MirrorChange.CreateLink create -> wire.setCreateLink(MirrorLinkMapper.toWire(create.wanted()));
+            case MirrorChange.AlterLink alter -> {
+                AlterMirrorRequest.AlterLink.Builder altered = wire.getAlterLinkBuilder();
+                alter.scope().map(MirrorLinkMapper::toWire).ifPresent(altered::setScope);
+                alter.bytesPerSecond().ifPresent(altered::setBytesPerSecond);
+                alter.isPaused().ifPresent(altered::setPaused);
+            }
+            case MirrorChange.DeleteLink _ -> wire.setDeleteLink(AlterMirrorRequest.DeleteLink.getDefaultInstance());
+            case MirrorChange.Resume resume ->
+                wire.getResumeBuilder()
+                        .addAllTopics(resume.topics())
+                        .setAcceptsMissedTombstones(resume.acceptsMissedTombstones());
+            case MirrorChange.Restart restart ->
+                wire.getRestartBuilder().setTopic(restart.topic()).putAllOffsets(restart.offsets());
+            case MirrorChange.Truncate truncate -> {
+                AlterMirrorRequest.Truncate.Builder truncated = wire.getTruncateBuilder()
+                        .setTopic(truncate.topic())
+                        .putAllOffsets(truncate.offsets())
+                        .putAllLogEnds(truncate.logEnds());
+                truncate.sourceTopicId().map(UUID::toString).ifPresent(truncated::setSourceTopicId);
+            }
+            case MirrorChange.Switch switched ->
+                wire.getSwitchTopicsBuilder()
+                        .addAllTopics(switched.topics())
+                        .setFailover(switched.isFailover())
+                        .addAllProvenEpochs(CutoverMapper.epochsToWire(switched.provenEpochs()));
+            case MirrorChange.CancelSwitch cancel ->
+                wire.getCancelSwitchBuilder().addAllTopics(cancel.topics());
+            case MirrorChange.Reverse reverse ->
+                wire.getReverseBuilder()
+                        .setTopic(reverse.topic())
+                        .setSourceTopicId(reverse.sourceTopicId().toString())
+                        .putAllOffsets(reverse.offsets())
+                        .putAllLogEnds(reverse.logEnds());
+            default -> throw new IllegalArgumentException("a link adds its topics itself: change its scope");
         }
         return wire.build();
     }

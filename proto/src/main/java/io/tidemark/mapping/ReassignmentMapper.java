@@ -33,18 +33,14 @@ public final class ReassignmentMapper {
     public static AlterReassignmentRequest.Builder toWire(ReassignmentAction action) {
         AlterReassignmentRequest.Builder wire = AlterReassignmentRequest.newBuilder();
         AlterReassignmentRequest.NoArgument plain = AlterReassignmentRequest.NoArgument.getDefaultInstance();
-        if (action instanceof ReassignmentAction.Pause) {
-            return wire.setPause(plain);
-        } else if (action instanceof ReassignmentAction.HardPause) {
-            return wire.setHardPause(plain);
-        } else if (action instanceof ReassignmentAction.Resume) {
-            return wire.setResume(plain);
-        } else if (action instanceof ReassignmentAction.Cancel) {
-            return wire.setCancel(plain);
-        } else if (action instanceof ReassignmentAction.Throttle throttle) {
-            return wire.setThrottleBytesPerSecond(throttle.bytesPerSecond());
-        }
-        return wire.setCancelMove(AdminMapper.toWire(((ReassignmentAction.CancelMove) action).partition()));
+        return switch (action) {
+            case ReassignmentAction.Pause _ -> wire.setPause(plain);
+            case ReassignmentAction.HardPause _ -> wire.setHardPause(plain);
+            case ReassignmentAction.Resume _ -> wire.setResume(plain);
+            case ReassignmentAction.Cancel _ -> wire.setCancel(plain);
+            case ReassignmentAction.Throttle throttle -> wire.setThrottleBytesPerSecond(throttle.bytesPerSecond());
+            case ReassignmentAction.CancelMove move -> wire.setCancelMove(AdminMapper.toWire(move.partition()));
+        };
     }
 
     /** The controller's answer. */

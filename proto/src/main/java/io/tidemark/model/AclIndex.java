@@ -24,10 +24,10 @@ final class AclIndex {
     private AclTable tableOf(Acl acl) {
         Optional<String> range = acl.host().equals(Acl.ANY) ? Optional.empty() : Hosts.rangeBits(acl.host());
         return range.isPresent()
-                ? byRange.computeIfAbsent(acl.principal(), unused -> new PrefixMap<>())
+                ? byRange.computeIfAbsent(acl.principal(), _ -> new PrefixMap<>())
                         .getOrCreate(range.get(), AclTable::new)
-                : byHost.computeIfAbsent(acl.principal(), unused -> new HashMap<>())
-                        .computeIfAbsent(acl.host(), unused -> new AclTable());
+                : byHost.computeIfAbsent(acl.principal(), _ -> new HashMap<>())
+                        .computeIfAbsent(acl.host(), _ -> new AclTable());
     }
 
     /** The tables that hold exactly the entries that apply to the principal at that host. */

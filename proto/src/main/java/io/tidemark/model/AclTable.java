@@ -69,9 +69,9 @@ final class AclTable {
         ResourceType type = acl.access().type();
         String name = acl.access().name();
         Rights rights = acl.isPrefix()
-                ? prefixes.computeIfAbsent(type, unused -> new PrefixMap<>())
+                ? prefixes.computeIfAbsent(type, _ -> new PrefixMap<>())
                         .getOrCreate(name.substring(0, name.length() - 1), Rights::new)
-                : names.computeIfAbsent(type, unused -> new HashMap<>()).computeIfAbsent(name, unused -> new Rights());
+                : names.computeIfAbsent(type, _ -> new HashMap<>()).computeIfAbsent(name, _ -> new Rights());
         rights.add(acl);
         if (acl.permission() == Acl.Permission.ALLOW) {
             allowsAnything = true;

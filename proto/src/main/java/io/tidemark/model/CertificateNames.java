@@ -51,7 +51,7 @@ public record CertificateNames(String rules) {
     /** Throws {@link IllegalArgumentException} that names the first rule that is malformed. */
     public CertificateNames {
         rules = rules.strip();
-        var unused = parse(rules);
+        var _ = parse(rules);
     }
 
     private static List<Rule> parse(String text) {
@@ -102,7 +102,9 @@ public record CertificateNames(String rules) {
                     .getRdns().stream()
                             .filter(part -> part.getType().equals("CN"))
                             .toList();
-            return names.size() == 1 && names.get(0).size() == 1 && names.get(0).getValue() instanceof String name
+            return names.size() == 1
+                            && names.getFirst().size() == 1
+                            && names.getFirst().getValue() instanceof String name
                     ? Optional.of(name)
                     : Optional.empty();
         } catch (InvalidNameException e) {

@@ -13,7 +13,7 @@ final class PrefixMap<V> {
 
     V getOrCreate(String prefix, Supplier<V> create) {
         lengths.set(prefix.length());
-        return values.computeIfAbsent(prefix, unused -> create.get());
+        return values.computeIfAbsent(prefix, _ -> create.get());
     }
 
     Map<String, V> byPrefix() {

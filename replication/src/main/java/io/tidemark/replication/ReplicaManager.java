@@ -407,7 +407,7 @@ public final class ReplicaManager {
                 .filter(name -> storage.logs().find(name).isEmpty())
                 .toList();
         if (missing.size() > 1) {
-            guarded(missing.get(0), () -> {
+            guarded(missing.getFirst(), () -> {
                 storage.checkpoints().forget(missing);
                 storage.logs().createAll(missing, topic.id(), config);
             });

@@ -101,6 +101,6 @@ final class ConsumerSessions {
     }
 
     private SortedMap<Integer, ConsumerSession> ofProcess(int process) {
-        return current.computeIfAbsent(process, unused -> new TreeMap<>());
+        return current.computeIfAbsent(process, _ -> new TreeMap<>());
     }
 }

@@ -34,7 +34,7 @@ final class DependencyCycles implements Anomaly {
     public void find(Evidence evidence, Findings findings) {
         DependencyGraph dependencies = DependencyGraph.of(evidence, writeOrder);
         Cycles cycles = new Cycles(dependencies.graph());
-        int all = LAYERS.get(LAYERS.size() - 1).edges();
+        int all = LAYERS.getLast().edges();
         for (int[] entangled : cycles.components(all)) {
             for (Layer layer : LAYERS) {
                 List<int[]> found = cycles.components(layer.edges(), entangled);
@@ -83,7 +83,7 @@ final class DependencyCycles implements Anomaly {
                 }
                 boolean isSameStretch = !edges.isEmpty()
                         && edge.equals(REAL_TIME)
-                        && edges.get(edges.size() - 1).equals(REAL_TIME);
+                        && edges.getLast().equals(REAL_TIME);
                 if (!isSameStretch) {
                     operations.add(nodes[i]);
                     edges.add(edge);

@@ -27,7 +27,7 @@ final class Duplicates implements Anomaly {
             for (int i = 0; i < log.idCount(rank); i++) {
                 int id = log.id(rank, i);
                 if (log.isDuplicated(id)) {
-                    List<Long> offsets = places.computeIfAbsent(id, unused -> new ArrayList<>());
+                    List<Long> offsets = places.computeIfAbsent(id, _ -> new ArrayList<>());
                     if (offsets.size() < Pair.MAX_NAMED) {
                         offsets.add(log.offset(rank));
                     }

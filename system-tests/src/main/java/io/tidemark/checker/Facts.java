@@ -62,7 +62,7 @@ public final class Facts implements Comparable<Facts> {
         JsonObject json = new JsonObject();
         for (Fact fact : all) {
             if (fact.shape() == Shape.NUMBER) {
-                json.addProperty(fact.name(), fact.numbers().get(0));
+                json.addProperty(fact.name(), fact.numbers().getFirst());
                 continue;
             }
             JsonArray row = new JsonArray();

@@ -30,7 +30,7 @@ final class Findings {
     /** A case that is bad only if its kind is and {@code own} is. */
     void add(AnomalyKind kind, Standing own, Supplier<Facts> facts) {
         Standing standing = own == Standing.BAD ? kind.standing(options) : own;
-        Kind found = kinds.computeIfAbsent(kind, unused -> new Kind());
+        Kind found = kinds.computeIfAbsent(kind, _ -> new Kind());
         if (standing == Standing.BAD) {
             found.badCount++;
         } else {

@@ -23,7 +23,7 @@ final class LastByKey {
     }
 
     void moved(int process, int key, Last last) {
-        processes.computeIfAbsent(process, unused -> new TreeMap<>()).put(key, last);
+        processes.computeIfAbsent(process, _ -> new TreeMap<>()).put(key, last);
     }
 
     /** Looks whether the operation is an assignment that took effect, or may have. */

@@ -20,7 +20,7 @@ final class OrderDiffers implements Anomaly {
         SortedMap<Integer, List<ConsumerSession>> byKey = new TreeMap<>();
         for (ConsumerSession session : evidence.sessions()) {
             if (session.size() > 1) {
-                byKey.computeIfAbsent(session.log().key(), unused -> new ArrayList<>())
+                byKey.computeIfAbsent(session.log().key(), _ -> new ArrayList<>())
                         .add(session);
             }
         }

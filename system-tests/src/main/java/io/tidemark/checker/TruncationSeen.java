@@ -27,7 +27,7 @@ final class TruncationSeen implements Anomaly {
         SortedMap<Integer, FirstReads> firstReads = new TreeMap<>();
         for (ConsumerSession session : evidence.sessions()) {
             firstReads
-                    .computeIfAbsent(session.log().key(), unused -> new FirstReads(session.log()))
+                    .computeIfAbsent(session.log().key(), _ -> new FirstReads(session.log()))
                     .compare(evidence, session, findings);
         }
     }

@@ -16,7 +16,7 @@ final class UnknownValues implements Anomaly {
             for (int i = 0; i < records.size(); i++) {
                 long value = records.value(i);
                 if (log.writer(log.id(value)) == KeyLog.NONE
-                        && isNew(named.computeIfAbsent(log.key(), unused -> new LongIntMap()), value)) {
+                        && isNew(named.computeIfAbsent(log.key(), _ -> new LongIntMap()), value)) {
                     long offset = records.offset(i);
                     findings.add(
                             AnomalyKind.UNKNOWN_VALUE,

@@ -43,15 +43,13 @@ final class EdnFormat implements HistoryFormat {
                 "process",
                 event.process() == HistoryEvent.NEMESIS ? new Edn.Name("nemesis") : new Edn.Int(event.process()));
         put(fields, "f", new Edn.Name(event.action().f()));
-        if (event.action() instanceof Transfer transfer) {
-            putTransfer(fields, transfer);
-        } else if (event.action() instanceof Assignment assignment) {
-            putAssignment(fields, assignment);
-        } else if (event.action() instanceof Note note) {
-            // The value is EDN by the note's own promise: a symbol prints as it stands.
-            put(fields, "value", new Edn.Symbol(note.value()));
-        } else {
-            put(fields, "value", new Edn.Nil());
+        switch (event.action()) {
+            case Transfer transfer -> putTransfer(fields, transfer);
+            case Assignment assignment -> putAssignment(fields, assignment);
+            case Note note ->
+                // The value is EDN by the note's own promise: a symbol prints as it stands.
+                put(fields, "value", new Edn.Symbol(note.value()));
+            default -> put(fields, "value", new Edn.Nil());
         }
         if (!event.error().isEmpty()) {
             put(fields, "error", new Edn.Text(event.error()));

@@ -163,7 +163,7 @@ public final class Reassigner {
         if (!underWay().isEmpty()) {
             undrainAll();
         }
-        var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
+        var _ = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
     }
 
     /** Whether all reassignments have ended, and no running broker has a throttle or a copy that was taken away from it. */

@@ -44,7 +44,7 @@ final class RestoreOperator {
 
     /** Keeps watching, since a broker may announce a restore at any time. */
     void start() {
-        var unused = cluster.world().scheduler().scheduleEvery(TICK, this::tick);
+        var _ = cluster.world().scheduler().scheduleEvery(TICK, this::tick);
     }
 
     /** The write that makes the restored data those of a time when the clients' topic kept nothing. */

@@ -64,14 +64,14 @@ final class ScriptedProducer {
             reply.accept(null);
             return;
         }
-        var unused = process.replication().produces().produce(request, results -> {
+        var _ = process.replication().produces().produce(request, results -> {
             onAnswered(broker, value, results);
             reply.accept(results);
         });
     }
 
     private void onAnswered(int broker, String value, List<Produce.Result> results) {
-        Produce.Result result = results.get(0);
+        Produce.Result result = results.getFirst();
         if (result.error() == ErrorCode.NONE) {
             checks.acknowledged(broker, SimCluster.PARTITION, result.baseOffset(), value, null);
         }
@@ -86,7 +86,7 @@ final class ScriptedProducer {
             world.note("no answer for " + value);
             return;
         }
-        Produce.Result result = results.get(0);
+        Produce.Result result = results.getFirst();
         if (result.error() == ErrorCode.NONE) {
             world.note("acknowledged " + value + "@" + result.baseOffset());
             acked.add(result.baseOffset(), value);

@@ -394,7 +394,7 @@ public final class SimHost implements NetworkPeer {
                 filled.add(name);
             }
         }
-        return filled;
+        return List.copyOf(filled);
     }
 
     /** The disk is large, healthy and fast again; what is damaged on it stays so. */

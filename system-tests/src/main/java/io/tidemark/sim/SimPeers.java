@@ -230,7 +230,7 @@ final class SimPeers
             stream.<ReplicaFetch.Answer>call(
                     Duration.ofMillis(request.maxWaitMs()).plus(FETCH_MARGIN),
                     reply -> {
-                        var unused = leader.running()
+                        var _ = leader.running()
                                 .replication()
                                 .fetches()
                                 .fetchAsReplica(

@@ -158,7 +158,7 @@ public final class SimProcess {
         if (failures.isEmpty()) {
             ends.stopped();
         } else {
-            ends.halted(String.valueOf(failures.get(0).getMessage()));
+            ends.halted(String.valueOf(failures.getFirst().getMessage()));
         }
     }
 

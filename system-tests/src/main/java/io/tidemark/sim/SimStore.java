@@ -158,7 +158,7 @@ public final class SimStore {
             // As on a thread of the store, the log may change before the content is read.
             CompletableFuture<Void> result = new CompletableFuture<>();
             if (random.oneIn(4)) {
-                var unused = process.schedule(upTo(QUICK_US), () -> put(key, content, result));
+                var _ = process.schedule(upTo(QUICK_US), () -> put(key, content, result));
             } else {
                 put(key, content, result);
             }
@@ -330,7 +330,7 @@ public final class SimStore {
         }
 
         private void after(Duration delay, Runnable task) {
-            var unused = world.scheduler().schedule(delay, task);
+            var _ = world.scheduler().schedule(delay, task);
         }
     }
 }

@@ -203,6 +203,7 @@ public final class SimWorld {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // An exception cannot suppress itself.
     private void onTaskFailure(String runner, Throwable thrown) {
         if (progress.failure == null) {
             progress.failure = thrown;

@@ -85,6 +85,7 @@ public final class SimZooKeeperClient implements ZkSession {
             this.watch = watch;
         }
 
+        @SuppressWarnings("ReferenceEquality") // Only the constant stands for no watch.
         private ZkWatch orNone() {
             return watch == ZkWatch.NONE ? ZkWatch.NONE : this;
         }

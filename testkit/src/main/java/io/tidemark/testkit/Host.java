@@ -120,7 +120,7 @@ final class Host {
                 halted.complete(reason);
             });
             running.put(id, broker);
-            var unused = halted.thenCompose(reason -> begin("kill broker " + id, broker::kill));
+            var _ = halted.thenCompose(reason -> begin("kill broker " + id, broker::kill));
         });
     }
 

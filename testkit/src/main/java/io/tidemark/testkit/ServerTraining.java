@@ -46,7 +46,7 @@ final class ServerTraining {
 
     private static void exchange(Producer producer, Consumer consumer) {
         for (int i = 0; i < RECORDS; i++) {
-            var unused = producer.send(ProducerRecord.of(TOPIC, null, ByteBuffer.allocate(1_000)));
+            var _ = producer.send(ProducerRecord.of(TOPIC, null, ByteBuffer.allocate(1_000)));
         }
         producer.flush();
         int left = RECORDS;

@@ -53,7 +53,7 @@ final class RestartPoints {
         }
         if (point.isEmpty() && isLoading.compareAndSet(false, true)) {
             beganNs = nowNs;
-            var unused = objects.head()
+            var _ = objects.head()
                     .thenCompose(head -> head.map(manifest -> TierEnds.at(objects, manifest, tierEnd))
                             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())))
                     .whenComplete((found, failure) -> {

@@ -90,7 +90,7 @@ public record StoredTxn(
     boolean isFenced() {
         return (state == TxnState.PREPARE_ABORT || state == TxnState.COMPLETE_ABORT)
                 && !history.isEmpty()
-                && history.get(history.size() - 1).cause() == Cause.FENCED;
+                && history.getLast().cause() == Cause.FENCED;
     }
 
     boolean isHeldBy(ProducerIdAndEpoch sender) {
@@ -114,7 +114,7 @@ public record StoredTxn(
 
     /** The markers of a transaction whose end exhausted the epochs belong to the old producer id (KAFKA-18660). */
     ProducerIdAndEpoch markerProducer() {
-        long id = history.get(history.size() - 1).producer().id();
+        long id = history.getLast().producer().id();
         return id == producer.id() ? producer : new ProducerIdAndEpoch(id, Short.MAX_VALUE);
     }
 
@@ -129,7 +129,7 @@ public record StoredTxn(
     /** The sender's outcome, unless another has followed it. */
     @Nullable
     Outcome latestOutcome(ProducerIdAndEpoch sender) {
-        Outcome last = history.isEmpty() ? null : history.get(history.size() - 1);
+        Outcome last = history.isEmpty() ? null : history.getLast();
         return last != null && last.producer().equals(sender) ? last : null;
     }
 
@@ -199,13 +199,13 @@ public record StoredTxn(
     /** A producer that ends a transaction has had the response to its previous End, so a run of ends takes one entry. */
     private List<Outcome> historyWith(Outcome next) {
         List<Outcome> all = new ArrayList<>(history);
-        Outcome last = all.isEmpty() ? null : all.get(all.size() - 1);
+        Outcome last = all.isEmpty() ? null : all.getLast();
         if (last != null
                 && (last.producer().equals(next.producer())
                         || (last.cause() == Cause.ENDED
                                 && next.cause() == Cause.ENDED
                                 && last.producer().id() == next.producer().id()))) {
-            all.remove(all.size() - 1);
+            all.removeLast();
         }
         all.add(next);
         return all.subList(Math.max(0, all.size() - MAX_HISTORY), all.size());

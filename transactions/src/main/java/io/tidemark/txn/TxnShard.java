@@ -152,24 +152,27 @@ public final class TxnShard {
         this.now = now;
         this.heapBytesElsewhere = heapBytesElsewhere;
         String id = "";
-        if (event instanceof Submitted submitted) {
-            id = submitted.request().transactionalId();
-            submit(id, submitted.token(), submitted.request());
-        } else if (event instanceof MarkerWritten written) {
-            id = written.transactionalId();
-            onMarkerWritten(id, written.done());
-        } else if (event instanceof ProducerIdAllocated allocated) {
-            id = allocated.transactionalId();
-            onProducerId(id, allocated.producerId());
-        } else if (event instanceof ListIds list) {
-            List<TxnDescription> all = entries.entrySet().stream()
-                    .map(each -> describe(each.getKey(), each.getValue().stored(), Collections.emptySortedSet()))
-                    .toList();
-            replies.add(new Reply(list.token(), new Listed(all), false));
-        } else if (event instanceof Evict) {
-            id = evict();
-        } else {
-            id = tick();
+        switch (event) {
+            case Submitted submitted -> {
+                id = submitted.request().transactionalId();
+                submit(id, submitted.token(), submitted.request());
+            }
+            case MarkerWritten written -> {
+                id = written.transactionalId();
+                onMarkerWritten(id, written.done());
+            }
+            case ProducerIdAllocated allocated -> {
+                id = allocated.transactionalId();
+                onProducerId(id, allocated.producerId());
+            }
+            case ListIds list -> {
+                List<TxnDescription> all = entries.entrySet().stream()
+                        .map(each -> describe(each.getKey(), each.getValue().stored(), Collections.emptySortedSet()))
+                        .toList();
+                replies.add(new Reply(list.token(), new Listed(all), false));
+            }
+            case Evict _ -> id = evict();
+            default -> id = tick();
         }
         TxnDecision decision = new TxnDecision(id, record, List.copyOf(replies), List.copyOf(actions), timers.next());
         record = null;
@@ -268,7 +271,7 @@ public final class TxnShard {
             replies.add(new Reply(token, serveOperator(id, request), request instanceof Abort));
         } else {
             Waiter waiter = new Waiter(token, request, now.monotonicMs() + MAX_WAIT_MS);
-            Deque<Waiter> queue = waiters.computeIfAbsent(id, unused -> new ArrayDeque<>(2));
+            Deque<Waiter> queue = waiters.computeIfAbsent(id, _ -> new ArrayDeque<>(2));
             queue.add(waiter);
             heapBytes += waiter.heapBytes();
             serve(id, OptionalLong.empty());

@@ -86,7 +86,7 @@ final class CatchUpRunner {
 
     /** Drops the backlog's segments from the page cache, and nothing else. Java has no posix_fadvise, and dirty pages would stay. */
     private void evict() throws IOException, InterruptedException {
-        tool.sync(contender.logDirectories().get(0));
+        tool.sync(contender.logDirectories().getFirst());
         List<String> command = new ArrayList<>(List.of("find"));
         for (Path directory : contender.logDirectories()) {
             try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, BACKLOG + "-*")) {

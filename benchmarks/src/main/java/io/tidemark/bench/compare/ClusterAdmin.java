@@ -88,7 +88,7 @@ record ClusterAdmin(Address address, Clock clock) {
         Predicate<TopicPartitionInfo> isDone =
                 partition -> partition.isr().stream().anyMatch(node -> node.id() == broker) == isInSync;
         run("wait until broker " + broker + (isInSync ? " is in sync" : " is out of sync"), admin -> {
-            if (left.removeAll(matching(admin, List.of(left.get(0)), isDone))) {
+            if (left.removeAll(matching(admin, List.of(left.getFirst()), isDone))) {
                 left.removeAll(matching(admin, left, isDone));
             }
             return left.isEmpty();

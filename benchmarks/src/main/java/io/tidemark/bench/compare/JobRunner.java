@@ -207,7 +207,7 @@ final class JobRunner {
     private Sample measure(Run run, String command, Object load) throws IOException, InterruptedException {
         long profiled = contender.brokerPids().values().iterator().next();
         if (run.counts()) {
-            tool.sync(contender.logDirectories().get(0));
+            tool.sync(contender.logDirectories().getFirst());
         }
         // Waiting would let cold brokers finish compiling.
         if (run.counts() && run.id().phase() != Phase.COLD) {

@@ -33,10 +33,7 @@ final class LockProfile {
                     .filter(frame -> !JDK_FRAME.matcher(frame).matches())
                     .reduce((outer, inner) -> inner)
                     .orElse("the JDK");
-            waitedNs.merge(
-                    List.of(frames.get(frames.size() - 1), caller),
-                    Long.parseLong(line.substring(space + 1)),
-                    Long::sum);
+            waitedNs.merge(List.of(frames.getLast(), caller), Long.parseLong(line.substring(space + 1)), Long::sum);
         }
         return waitedNs.entrySet().stream()
                 .map(each -> new Lock(each.getKey().get(0), each.getKey().get(1), each.getValue() / 1e6 / seconds))

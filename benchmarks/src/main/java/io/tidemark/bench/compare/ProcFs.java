@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +64,7 @@ final class ProcFs {
             tasks.forEach(task -> stat(task)
                     .ifPresent(
                             ticks -> threads.put(Long.valueOf(task.getFileName().toString()), ticks)));
-            return threads;
+            return Collections.unmodifiableMap(threads);
         } catch (IOException | UncheckedIOException gone) {
             return Map.of();
         }

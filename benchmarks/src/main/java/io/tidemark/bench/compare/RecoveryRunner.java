@@ -50,7 +50,7 @@ final class RecoveryRunner {
             // It also makes the unflushed end of each log at the next kill.
             writeToEachPartition(run);
         }
-        tool.sync(contender.logDirectories().get(0));
+        tool.sync(contender.logDirectories().getFirst());
         instruments.awaitQuiet(contender.pids(), client.pid());
         return measure(run.id(), outSeconds);
     }

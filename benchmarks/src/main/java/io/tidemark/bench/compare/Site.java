@@ -130,7 +130,7 @@ public final class Site {
         while (goesOn.test(sent)) {
             int partition = (int) (sent / RECORDS_PER_RUN % topic.partitions());
             for (int i = 0; i < RECORDS_PER_RUN; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic.name(), partition, null, value), callback);
+                var _ = producer.send(new ProducerRecord<>(topic.name(), partition, null, value), callback);
             }
             sent += RECORDS_PER_RUN;
         }

@@ -227,7 +227,10 @@ public final class FloodCompare implements Callable<Integer> {
             }
             report("lone client: percent of the baseline's requests/s", TIDEMARK, 100 * rates[0] / rates[1]);
         }
-        report("lone client: waits for fair shares, s", TIDEMARK, sites.get(0).fairShareSeconds());
+        report(
+                "lone client: waits for fair shares, s",
+                TIDEMARK,
+                sites.getFirst().fairShareSeconds());
         for (Site site : sites) {
             site.remove();
         }

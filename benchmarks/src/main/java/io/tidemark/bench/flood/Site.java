@@ -52,7 +52,7 @@ final class Site {
         this.clock = clock;
         brokers.start();
         List<TopicPartitionInfo> partitions = createPartitions(brokers, shape.brokers());
-        lightPartition = partitions.get(0).partition();
+        lightPartition = partitions.getFirst().partition();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",

@@ -63,7 +63,7 @@ final class CoordinatorKills {
         for (int broker = 1; broker <= Testbed.BROKERS; broker++) {
             int preferred = broker;
             int partition = partitions.stream()
-                    .filter(each -> each.replicas().get(0).id() == preferred)
+                    .filter(each -> each.replicas().getFirst().id() == preferred)
                     .findFirst()
                     .orElseThrow()
                     .partition();

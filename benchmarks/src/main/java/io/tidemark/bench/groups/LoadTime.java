@@ -67,7 +67,7 @@ record LoadTime(Testbed testbed, Consumer<Figure> report) {
         TopicPartition partition = new TopicPartition(Testbed.OFFSETS_TOPIC, shard.partition());
         List<Integer> replicas = new ArrayList<>(replicas(partition));
         Collections.rotate(replicas, -1);
-        int leader = replicas.get(0);
+        int leader = replicas.getFirst();
         LoadTimer before = timer(leader);
         long beganNs = testbed.clock.monotonicNs();
         testbed.admin

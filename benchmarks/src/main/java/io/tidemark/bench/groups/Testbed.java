@@ -72,7 +72,7 @@ public final class Testbed implements AutoCloseable {
     void balance() throws Exception {
         await("the preferred leaders of the offsets topic", 200, () -> {
             Set<TopicPartition> displaced = Set.copyOf(offsetsPartitions().stream()
-                    .filter(each -> !each.replicas().get(0).equals(each.leader()))
+                    .filter(each -> !each.replicas().getFirst().equals(each.leader()))
                     .map(each -> new TopicPartition(OFFSETS_TOPIC, each.partition()))
                     .toList());
             if (!displaced.isEmpty()) {

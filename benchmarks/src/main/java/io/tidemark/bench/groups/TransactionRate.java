@@ -123,7 +123,7 @@ final class TransactionRate {
                 for (int i = 0; i < RECORDS; i++) {
                     int partition = (first + i % PARTITIONS) % Testbed.TOPIC_PARTITIONS;
                     // A failed send fails the commit.
-                    var unused = producer.send(new ProducerRecord<>(Testbed.TOPIC, partition, null, VALUE));
+                    var _ = producer.send(new ProducerRecord<>(Testbed.TOPIC, partition, null, VALUE));
                 }
                 long beganNs = testbed.clock.monotonicNs();
                 producer.commitTransaction();

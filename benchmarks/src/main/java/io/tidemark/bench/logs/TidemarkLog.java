@@ -115,12 +115,12 @@ final class TidemarkLog implements MeasuredLog {
         Segment segment = first;
         if (segment == null) {
             segment = logs.cleanerTargets()
-                    .get(0)
+                    .getFirst()
                     .log()
                     .snapshot()
                     .orElseThrow()
                     .segments()
-                    .get(0);
+                    .getFirst();
             first = segment;
         }
         return segment.scanStart(offset);

@@ -37,10 +37,10 @@ record IdleLink(Plan plan, Site source, Site target) {
             }
             costs.add(measure(String.format(Locale.ROOT, "idle, %,d partitions: ", partitions)));
         }
-        Cost small = costs.get(0);
-        Cost large = costs.get(costs.size() - 1);
+        Cost small = costs.getFirst();
+        Cost large = costs.getLast();
         int growth = plan.idlePartitions().get(costs.size() - 1)
-                / plan.idlePartitions().get(0);
+                / plan.idlePartitions().getFirst();
         plan.report(
                 "idle: growth of the mirror's CPU (target " + growth + " or less)",
                 LINK,

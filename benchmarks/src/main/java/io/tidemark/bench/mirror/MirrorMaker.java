@@ -32,7 +32,7 @@ final class MirrorMaker implements AutoCloseable {
     MirrorMaker(Path jars, Path directory, String source, String target) throws IOException {
         this.source = source;
         this.target = target;
-        url = "http://127.0.0.1:" + FreePorts.of(new SystemRandomness()).find(1).get(0);
+        url = "http://127.0.0.1:" + FreePorts.of(new SystemRandomness()).find(1).getFirst();
         Path settings = Files.write(
                 directory.resolve("worker.properties"),
                 List.of(

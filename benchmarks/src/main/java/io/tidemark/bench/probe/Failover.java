@@ -58,7 +58,7 @@ final class Failover {
      */
     record Outcome(int victim, long measuredNs, int failedTries) {}
 
-    private record Aim(int partition, int victim) {}
+    record Aim(int partition, int victim) {}
 
     private final ProbeTarget target;
     private final Clock clock;

@@ -40,7 +40,7 @@ public record Kill(
                 throw new IllegalStateException("cannot kill broker " + broker + ": it is not running");
             }
         };
-        byte[] value = Payloads.of(RECORD_BYTES).get(0);
+        byte[] value = Payloads.of(RECORD_BYTES).getFirst();
         Failover.Outcome outcome = new Failover(target, clock, kill, sparedUntilMs, value, LockSupport::parkNanos)
                 .run(Failover.Case.valueOf(kind), topic, replicas, Duration.ofSeconds(windowSeconds));
         return new Result(outcome.victim(), killedAtMs.get(), outcome.measuredNs() / 1e6, outcome.failedTries());

@@ -51,7 +51,7 @@ public record ManyClients(String topic, Kind kind, int clients, Produce.Shape sh
                     switch (kind) {
                         case PRODUCE -> () -> produce(target, own, values, awaitOthers, window);
                         case CONSUME -> () -> consume(target, own, views.size(), awaitOthers, window);
-                        case TRANSACT -> () -> transact(target, id, own, values.get(0), awaitOthers, window);
+                        case TRANSACT -> () -> transact(target, id, own, values.getFirst(), awaitOthers, window);
                     });
         }
         workers.join();
@@ -79,7 +79,7 @@ public record ManyClients(String topic, Kind kind, int clients, Produce.Shape sh
         try (RecordSink sink = target.open(SinkSettings.ordinary(batching))) {
             CountDownLatch unanswered = new CountDownLatch(own.size());
             for (int partition : own) {
-                sink.send(topic, partition, values.get(0), failure -> {
+                sink.send(topic, partition, values.getFirst(), failure -> {
                     window.failIf(failure);
                     unanswered.countDown();
                 });
@@ -113,7 +113,7 @@ public record ManyClients(String topic, Kind kind, int clients, Produce.Shape sh
                 producer.beginTransaction();
                 for (int partition : own) {
                     // A failed send fails the commit.
-                    var unused = producer.send(new ProducerRecord<>(topic, partition, null, value));
+                    var _ = producer.send(new ProducerRecord<>(topic, partition, null, value));
                 }
                 producer.commitTransaction();
                 window.received(1);

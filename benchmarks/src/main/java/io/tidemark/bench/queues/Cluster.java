@@ -120,7 +120,7 @@ final class Cluster {
                     .electLeaders(ElectionType.PREFERRED, null)
                     .partitions()
                     .get();
-            return partitions().allMatch(each -> each.replicas().get(0).equals(each.leader()));
+            return partitions().allMatch(each -> each.replicas().getFirst().equals(each.leader()));
         });
     }
 

@@ -33,13 +33,14 @@ final class DelayedRecords {
                 Scope scope = new Scope()) {
             List<Integer> shards = cluster.shardsOf(1).subList(0, 2);
             Jobs jobs = scope.add(Jobs.inFullBatches(cluster, partitions));
-            String queue = cluster.queue(cluster.newGroupIn(shards.get(0)), Map.of("share.retry.backoff.ms", "900000"));
+            String queue =
+                    cluster.queue(cluster.newGroupIn(shards.getFirst()), Map.of("share.retry.backoff.ms", "900000"));
             // Every second record, so that no two of them share a run.
             LongPredicate isDelayed = offset -> offset % 2 == 0 && offset / 2 < delayedInEach;
             Members members = scope.add(new Members(jobs, MEMBERS, () -> JavaWorker.releasing(isDelayed, jobs, queue)));
-            Committer beside = scope.add(new Committer(cluster, shards.get(0)));
+            Committer beside = scope.add(new Committer(cluster, shards.getFirst()));
             try (Committer elsewhere =
-                    new Committer(cluster, cluster.shardsOf(2).get(0))) {
+                    new Committer(cluster, cluster.shardsOf(2).getFirst())) {
                 members.resume();
                 jobs.write(2 * delayedInEach * partitions);
                 awaitOnlyDelayed(admin, queue, members);
@@ -48,7 +49,7 @@ final class DelayedRecords {
                 alone.alternate(
                         plan.warmUp().dividedBy(6),
                         scores,
-                        (same, unused) -> round -> commits(jobs, members, beside, elsewhere, round));
+                        (same, _) -> round -> commits(jobs, members, beside, elsewhere, round));
             }
             Committer apart = scope.add(new Committer(cluster, shards.get(1)));
             for (int broker = 1; broker <= Math.min(plan.rounds(), Testbed.BROKERS); broker++) {

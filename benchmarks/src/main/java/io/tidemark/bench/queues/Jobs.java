@@ -43,7 +43,7 @@ final class Jobs implements Scope.Resource {
 
     void send() {
         byte[] value = Ledger.value(sent, cluster.nowNs());
-        var unused = producer.send(new ProducerRecord<>(topic, sent++ % partitions, null, value), (done, error) -> {
+        var _ = producer.send(new ProducerRecord<>(topic, sent++ % partitions, null, value), (done, error) -> {
             if (error != null) {
                 failure = error;
             }

@@ -65,7 +65,7 @@ record LeaderKills(Plan plan, Scores scores) {
             throws Exception {
         Cluster cluster = jobs.cluster;
         String queue =
-                cluster.queue(cluster.newGroupIn(cluster.shardsOf(coordinator).get(0)), Map.of());
+                cluster.queue(cluster.newGroupIn(cluster.shardsOf(coordinator).getFirst()), Map.of());
         Supplier<Worker> workers = () -> isNative
                 ? new NativeWorker(RECORDS_PER_POLL, jobs, queue)
                 : JavaWorker.limitedTo(RECORDS_PER_POLL, jobs, queue);

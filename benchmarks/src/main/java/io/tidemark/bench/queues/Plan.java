@@ -24,7 +24,7 @@ record Plan(List<Cluster> clusters, int rounds, Duration warmUp, boolean isQuick
     }
 
     Cluster tidemark() {
-        return clusters.get(clusters.size() - 1);
+        return clusters.getLast();
     }
 
     int records(int full) {

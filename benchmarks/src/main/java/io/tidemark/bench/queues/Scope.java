@@ -22,7 +22,7 @@ final class Scope implements AutoCloseable {
     public void close() {
         if (!resources.isEmpty()) {
             try {
-                resources.remove(resources.size() - 1).close();
+                resources.removeLast().close();
             } finally {
                 close();
             }

@@ -12,8 +12,8 @@ public final class Figures {
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
 
     public void add(String row, String column, double value) {
-        rows.computeIfAbsent(row, unused -> new LinkedHashMap<>())
-                .computeIfAbsent(column, unused -> new ArrayList<>())
+        rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(column, _ -> new ArrayList<>())
                 .add(value);
     }
 

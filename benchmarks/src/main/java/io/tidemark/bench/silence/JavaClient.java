@@ -47,12 +47,11 @@ final class JavaClient implements LoadClient {
 
     @Override
     public void send(int partition, int id) {
-        var unused =
-                producer.send(new ProducerRecord<>(topic, partition, null, Ledger.value(id)), (written, failure) -> {
-                    if (failure == null) {
-                        listener.on(Ledger.Event.ACKNOWLEDGED, partition, id);
-                    }
-                });
+        var _ = producer.send(new ProducerRecord<>(topic, partition, null, Ledger.value(id)), (written, failure) -> {
+            if (failure == null) {
+                listener.on(Ledger.Event.ACKNOWLEDGED, partition, id);
+            }
+        });
     }
 
     @Override

@@ -86,7 +86,7 @@ final class Operator {
     static List<Integer> deposed(String topic) {
         try (Admin admin = Admin.create(KAFKA_BOOTSTRAP)) {
             return partitions(admin, topic)
-                    .filter(each -> !each.replicas().get(0).equals(each.leader()))
+                    .filter(each -> !each.replicas().getFirst().equals(each.leader()))
                     .map(each -> each.partition() + 1)
                     .toList();
         }

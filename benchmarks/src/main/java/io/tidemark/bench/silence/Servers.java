@@ -200,7 +200,7 @@ final class Servers implements AutoCloseable {
     }
 
     private List<Process> processesOn(int id) {
-        return processes.computeIfAbsent(id, unused -> new ArrayList<>());
+        return processes.computeIfAbsent(id, _ -> new ArrayList<>());
     }
 
     private Path file(int id, String name) throws IOException {

@@ -132,7 +132,7 @@ public final class SilenceCompare implements Callable<Integer> {
 
     private void measure(List<Case> ofOneLayout, Hosts hosts, Figures figures)
             throws IOException, InterruptedException {
-        Case.Layout layout = ofOneLayout.get(0).layout();
+        Case.Layout layout = ofOneLayout.getFirst().layout();
         String preload = "";
         if (ofOneLayout.stream().anyMatch(each -> each.fault() == Case.Fault.HANG)) {
             preload = sites.directory().resolve("hang.so").toString();

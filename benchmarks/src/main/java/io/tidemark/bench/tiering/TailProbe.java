@@ -88,7 +88,7 @@ public final class TailProbe implements AutoCloseable {
         long startNs = clock.monotonicNs();
         for (long i = 0; i < count; i++) {
             LockSupport.parkNanos(startNs + i * PERIOD_NS - clock.monotonicNs());
-            var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, i, clock.monotonicNs()));
+            var _ = producer.send(new ProducerRecord<>(partition.topic(), 0, i, clock.monotonicNs()));
         }
     }
 

@@ -132,11 +132,11 @@ public final class ReadLease {
         budget.release();
         ranges.release();
         while (pool != null && !blocks.isEmpty()) {
-            pool.giveBack(blocks.remove(blocks.size() - 1));
+            pool.giveBack(blocks.removeLast());
         }
     }
 
     private ByteBuffer lastBlock() {
-        return blocks.get(blocks.size() - 1).bytes();
+        return blocks.getLast().bytes();
     }
 }

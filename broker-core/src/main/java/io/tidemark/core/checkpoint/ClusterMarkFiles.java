@@ -84,7 +84,7 @@ public final class ClusterMarkFiles {
         if (!closed && mark.count() > writtenCount) {
             writtenCount = mark.count();
             latest = mark;
-            var unused = writeCopies(wantedCeiling);
+            var _ = writeCopies(wantedCeiling);
         }
     }
 
@@ -99,7 +99,7 @@ public final class ClusterMarkFiles {
         }
         List<KafkaStorageException> failed = ceiling < wantedCeiling ? writeCopies(wantedCeiling) : List.of();
         if (ceiling < wantedCeiling) {
-            throw failed.get(0);
+            throw failed.getFirst();
         }
     }
 

@@ -212,7 +212,7 @@ public final class ConfigKey<T> {
 
     boolean accepts(String text) {
         try {
-            var unused = parse(text);
+            var _ = parse(text);
             return true;
         } catch (IllegalArgumentException e) {
             return false;

@@ -10,6 +10,7 @@ import io.tidemark.model.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ final class KafkaKeys {
                             .orElse(DEFAULT_NAME),
                     new Listener(bind, advertised.values().stream().findFirst()));
         }
-        return listeners;
+        return Collections.unmodifiableMap(listeners);
     }
 
     private static boolean isSingle(Config config) {

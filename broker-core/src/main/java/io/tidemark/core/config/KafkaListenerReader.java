@@ -57,7 +57,7 @@ final class KafkaListenerReader {
         if (listener.admitsAnonymous()) {
             checkAnonymous(address);
         }
-        var unused = KerberosKeys.read(listener, broker);
+        var _ = KerberosKeys.read(listener, broker);
         return listener;
     }
 

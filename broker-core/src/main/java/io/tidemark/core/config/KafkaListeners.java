@@ -198,7 +198,7 @@ final class KafkaListeners {
                 key,
                 "set either this or " + INTER_BROKER_PROTOCOL);
         if (text(key).isEmpty()) {
-            return names.size() == 1 ? names.get(0) : Protocol.PLAINTEXT.name();
+            return names.size() == 1 ? names.getFirst() : Protocol.PLAINTEXT.name();
         }
         String name = upper(text(key));
         require(names.contains(name), key, "expected one of the listeners " + names);

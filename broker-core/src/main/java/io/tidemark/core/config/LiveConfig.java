@@ -71,7 +71,7 @@ public final class LiveConfig {
     /** What is wrong with the values of overrides, each alone and together; empty if nothing is. */
     public static Optional<String> valueRefusal(Map<String, String> overrides) {
         List<String> errors = new ArrayList<>();
-        var unused = OVERRIDES.parseGiven(overrides, errors);
+        var _ = OVERRIDES.parseGiven(overrides, errors);
         if (errors.isEmpty()
                 && TopicConfig.parse(asTopicOverrides(overrides))
                         instanceof ConfigOutcome.Invalid<TopicConfig> invalid) {

@@ -102,7 +102,7 @@ final class SecurityKeys {
     static void requireCertifiable(Listener listener, ConfigKey<?> advertised) {
         String host = listener.advertised().orElse(listener.bind()).host();
         try {
-            var unused = new URI(null, host, null, null);
+            var _ = new URI(null, host, null, null);
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(
                     "\"" + advertised + "\" needs another host than \"" + host + "\": TLS cannot verify a name"

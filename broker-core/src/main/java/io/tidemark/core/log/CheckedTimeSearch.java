@@ -60,7 +60,7 @@ final class CheckedTimeSearch {
             for (RecordBatch batch : RecordBatches.of(data.batches())) {
                 // A read does not check what this process has written to the active segment.
                 if (!batch.isCrcValid() || batch.nextOffset() <= offset) {
-                    var unused = examiner.diagnose(view, segment, offset, truncations);
+                    var _ = examiner.diagnose(view, segment, offset, truncations);
                     throw new InvalidBatchException("wrong CRC or offsets: " + batch);
                 }
                 LogRecord found = wanted.mayBeIn(batch) ? wanted.firstIn(batch) : null;

@@ -72,7 +72,7 @@ final class DoomedSegment implements Doomed {
     private boolean cutTo(long sizeBytes) {
         try {
             if (batches == null) {
-                openUnlessNeeded(files.get(0));
+                openUnlessNeeded(files.getFirst());
             }
             if (batches == null) {
                 return false;
@@ -83,7 +83,7 @@ final class DoomedSegment implements Doomed {
             leftBytes = keptBytes;
             return true;
         } catch (IOException e) {
-            LOG.warn("cannot shrink {}; deleting it in one step", files.get(0), e);
+            LOG.warn("cannot shrink {}; deleting it in one step", files.getFirst(), e);
             return false;
         }
     }
@@ -125,7 +125,7 @@ final class DoomedSegment implements Doomed {
         try {
             open.close();
         } catch (IOException e) {
-            LOG.warn("cannot close {}", files.get(0), e);
+            LOG.warn("cannot close {}", files.getFirst(), e);
         }
     }
 }

@@ -37,7 +37,7 @@ final class EpochRebuild {
 
     /** Adds the epochs before the first of {@code known}, which must have one. Reads no further than that takes. */
     static LeaderEpochHistory completing(LeaderEpochHistory known, Segments segments) throws IOException {
-        return upTo(segments, known.entries().get(0).startOffset()).followedBy(known);
+        return upTo(segments, known.entries().getFirst().startOffset()).followedBy(known);
     }
 
     private static LeaderEpochHistory upTo(Segments segments, long endOffset) throws IOException {

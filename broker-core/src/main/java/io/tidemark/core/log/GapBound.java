@@ -47,7 +47,7 @@ final class GapBound {
 
     private void record(long denseFrom) throws IOException {
         if (!closed) {
-            changeFile((file, unused) -> file.write(context.topicId(), denseFrom));
+            changeFile((file, _) -> file.write(context.topicId(), denseFrom));
             offset = denseFrom;
         }
     }

@@ -63,7 +63,7 @@ final class LeaderEpochHistory {
 
     /** Whether the history has entries, and all of them start above the offset. */
     boolean beginsAbove(long offset) {
-        return !entries.isEmpty() && entries.get(0).startOffset() > offset;
+        return !entries.isEmpty() && entries.getFirst().startOffset() > offset;
     }
 
     /** This history up to where {@code later} begins, followed by {@code later}. */
@@ -87,7 +87,7 @@ final class LeaderEpochHistory {
 
     /** Without the epochs that end at or below {@code startOffset}; the one that holds it starts there. */
     LeaderEpochHistory truncatedFromStart(long startOffset) {
-        if (entries.isEmpty() || entries.get(0).startOffset() >= startOffset) {
+        if (entries.isEmpty() || entries.getFirst().startOffset() >= startOffset) {
             return this;
         }
         List<EpochStart> changed = new ArrayList<>();
@@ -133,7 +133,7 @@ final class LeaderEpochHistory {
     }
 
     private EpochStart last() {
-        return entries.get(entries.size() - 1);
+        return entries.getLast();
     }
 
     @Override

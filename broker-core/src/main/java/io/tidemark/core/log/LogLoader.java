@@ -139,7 +139,7 @@ final class LogLoader {
             return;
         }
         long startOffset =
-                Math.max(start.startOffset(), written.entries().get(0).startOffset());
+                Math.max(start.startOffset(), written.entries().getFirst().startOffset());
         if (bases.first() > Math.max(startOffset, gaps.offset())) {
             Segment.create(space, startOffset, 0).release();
             bases.add(startOffset);

@@ -86,12 +86,12 @@ final class LogSegments {
 
     /** Whether the last segment ends in a damage, so that nobody can say where the log goes on. */
     boolean isEndUnknown() {
-        return hasBadEnd(segments.get(segments.size() - 1));
+        return hasBadEnd(segments.getLast());
     }
 
     private static boolean hasBadEnd(Segment segment) {
         List<BadStretch> bad = segment.bad();
-        return !bad.isEmpty() && bad.get(bad.size() - 1).behindPosition() >= segment.sizeBytes();
+        return !bad.isEmpty() && bad.getLast().behindPosition() >= segment.sizeBytes();
     }
 
     private void pass(Segment segment, Optional<Long> next) throws IOException {

@@ -37,7 +37,7 @@ record LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHisto
         }
         Segment segment = segments.startFor(offset);
         double span = Math.max(1, upperOffset(segment) - segment.base());
-        double passed = Math.max(0, Math.min(1, (offset - segment.base()) / span));
+        double passed = Math.clamp((offset - segment.base()) / span, 0, 1);
         return end.position() - segment.startPosition() - (long) (passed * publishedBytes(segment));
     }
 

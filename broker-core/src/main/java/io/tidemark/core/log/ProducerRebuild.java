@@ -91,6 +91,6 @@ final class ProducerRebuild {
      */
     private static boolean isNotLaterThan(LogView view, ProducerSnapshot snapshot) {
         List<EpochStart> entries = view.epochs().entries();
-        return entries.isEmpty() || snapshot.lastEpoch() <= entries.get(0).epoch();
+        return entries.isEmpty() || snapshot.lastEpoch() <= entries.getFirst().epoch();
     }
 }

@@ -166,7 +166,7 @@ final class SegmentedDeletions implements CleanerDeletions {
 
     @Override
     public Optional<HeldDeletions> held() {
-        return held.filter(unused -> state.config().compaction().policy().compacts());
+        return held.filter(_ -> state.config().compaction().policy().compacts());
     }
 
     @Override

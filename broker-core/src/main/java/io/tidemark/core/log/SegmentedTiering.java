@@ -64,7 +64,7 @@ final class SegmentedTiering implements LogTiering {
             Boolean commits = isCommitted.get(producer.producer().id());
             if (commits != null && firstOffset >= 0 && firstOffset < point.offset()) {
                 // Refused only if the transaction or the leadership has ended meanwhile.
-                var unused = transactions.endOpenAt(firstOffset, commits, wallMs, leaderEpoch);
+                var _ = transactions.endOpenAt(firstOffset, commits, wallMs, leaderEpoch);
             }
         }
     }
@@ -91,7 +91,7 @@ final class SegmentedTiering implements LogTiering {
 
         @Override
         public void apply(RecordBatch batch) {
-            var unused = states.onAppended(batch, UnstableTransactions.NO_POSITION);
+            var _ = states.onAppended(batch, UnstableTransactions.NO_POSITION);
         }
 
         @Override

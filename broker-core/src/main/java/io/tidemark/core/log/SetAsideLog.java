@@ -94,7 +94,7 @@ final class SetAsideLog {
         Optional<PartitionMetadataFile.Content> metadata = new PartitionMetadataFile(io, path).read();
         return new Content(
                 sizeBytes,
-                epochs.isEmpty() ? 0 : Math.min(epochs.get(0).startOffset(), end.offset()),
+                epochs.isEmpty() ? 0 : Math.min(epochs.getFirst().startOffset(), end.offset()),
                 end,
                 epochs.stream().mapToInt(EpochStart::epoch).reduce(end.lastEpoch(), Math::max),
                 metadata.map(PartitionMetadataFile.Content::denseFrom).orElse(GapBound.UNKNOWN),

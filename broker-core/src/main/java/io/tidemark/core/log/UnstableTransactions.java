@@ -95,8 +95,8 @@ final class UnstableTransactions {
     /** Adds a transaction whose marker follows all others. */
     void add(Ended next) {
         while (!ended.isEmpty()
-                && ended.get(ended.size() - 1).start().offset() > next.start().offset()) {
-            ended.remove(ended.size() - 1);
+                && ended.getLast().start().offset() > next.start().offset()) {
+            ended.removeLast();
         }
         if (ended.size() == MAX_ENDED) {
             for (int i = 0; i < MAX_ENDED / 4; i++) {
@@ -109,7 +109,7 @@ final class UnstableTransactions {
 
     /** Forgets the transactions whose marker is below the bound: no failover can remove it. */
     void onCommitted(long bound) {
-        while (!ended.isEmpty() && ended.get(0).markerOffset() < bound) {
+        while (!ended.isEmpty() && ended.getFirst().markerOffset() < bound) {
             ended.remove(0);
             changed = true;
         }

@@ -73,6 +73,7 @@ public final class Lifecycle {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // An exception cannot suppress itself.
     private @Nullable Throwable stopStarted(@Nullable Throwable cause) {
         Throwable first = cause;
         while (!started.isEmpty()) {

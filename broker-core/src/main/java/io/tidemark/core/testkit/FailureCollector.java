@@ -8,6 +8,7 @@ final class FailureCollector implements TaskFailureHandler {
     private @Nullable Throwable first;
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // An exception cannot suppress itself.
     public synchronized void onTaskFailure(String runner, Throwable failure) {
         if (first == null) {
             first = failure;

@@ -117,8 +117,7 @@ final class BrokerSession {
     }
 
     void resign(Metadata now, Wire.Effect effect) {
-        var unused =
-                cluster.answer("the controller cannot resign", admin.resignController(now.controllerEpoch(), effect));
+        var _ = cluster.answer("the controller cannot resign", admin.resignController(now.controllerEpoch(), effect));
     }
 
     /** Asks until nothing is missing any more; says now and then what is, and fails with that when the time is over. */

@@ -173,7 +173,7 @@ final class BrokerStraysCommand {
             }
             // The last name in order is the least shortened. The partitions are fixed here, so that only what was
             // confirmed goes.
-            String topic = chosen.get(chosen.size() - 1).partition().topic();
+            String topic = chosen.getLast().partition().topic();
             SortedSet<Integer> numbers = new TreeSet<>();
             chosen.forEach(stray -> numbers.add(stray.partition().partition()));
             confirmation.require(

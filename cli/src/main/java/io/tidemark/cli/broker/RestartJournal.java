@@ -41,7 +41,7 @@ final class RestartJournal {
         try {
             TextFile.read(file, MAX_BYTES).text().lines().forEach(line -> {
                 lines.add(line.replaceAll("\\h+", " ").strip());
-                if (!lines.get(lines.size() - 1).matches("(#.*|.+ \\d+ [a-z-]+)?")) {
+                if (!lines.getLast().matches("(#.*|.+ \\d+ [a-z-]+)?")) {
                     warnings.accept("warning: " + file + ": ignoring line " + lines.size() + ", which is not like \""
                             + line(1, Mark.DONE) + "\"");
                 }

@@ -80,7 +80,7 @@ final class RollingRestart {
         // A process that has only just caught up may not last, and is still busy with its start: clients would wait for
         // it.
         awaitGoodChecks();
-        var unused = session.alter(brokerId, BrokerAction.UNDRAIN, Wire.Effect.APPLIED);
+        var _ = session.alter(brokerId, BrokerAction.UNDRAIN, Wire.Effect.APPLIED);
         awaitGoodChecks();
         journal.record(brokerId, Mark.DONE);
     }
@@ -88,7 +88,7 @@ final class RollingRestart {
     /** The office moves ahead of the stop: while there is no controller, leaders wait for a follower that has gone. */
     private void relieve(int brokerId) {
         output.progress("broker " + brokerId + ": draining");
-        var unused = session.alter(brokerId, BrokerAction.DRAIN, Wire.Effect.APPLIED);
+        var _ = session.alter(brokerId, BrokerAction.DRAIN, Wire.Effect.APPLIED);
         session.awaitDrained(brokerId, pace.limit());
         Metadata metadata = session.metadata();
         if (metadata.controllerId() == brokerId && metadata.brokers().size() > 1) {

@@ -45,7 +45,7 @@ final class HealthReport {
         lost.effects().stream()
                 .collect(Collectors.groupingBy(Problem::kind, TreeMap::new, Collectors.toList()))
                 .values()
-                .forEach(ofOneKind -> output.remark("  " + line(ofOneKind.get(0)) + more(ofOneKind)));
+                .forEach(ofOneKind -> output.remark("  " + line(ofOneKind.getFirst()) + more(ofOneKind)));
         List<Problem> problems = lost.others();
         problems.stream().limit(SHOWN_PROBLEMS).forEach(problem -> output.remark(line(problem)));
         if (problems.size() > SHOWN_PROBLEMS) {
@@ -64,7 +64,7 @@ final class HealthReport {
         return ofOneKind.size() == 1
                 ? ""
                 : "; and " + (ofOneKind.size() - 1) + " more: tidemark partition list --"
-                        + Output.word(ofOneKind.get(0).kind());
+                        + Output.word(ofOneKind.getFirst().kind());
     }
 
     private String head() {
@@ -78,7 +78,7 @@ final class HealthReport {
     String summary() {
         int others = health.problems().size() - 1;
         return lost.summary()
-                .orElse(health.problems().get(0).text() + (others == 0 ? "" : ", and " + others + " more"));
+                .orElse(health.problems().getFirst().text() + (others == 0 ? "" : ", and " + others + " more"));
     }
 
     JsonObject json() {

@@ -83,7 +83,7 @@ public record LostBrokers(List<Problem> causes, List<Problem> effects, List<Prob
                 .toList();
         boolean areDown = causes.stream().allMatch(cause -> cause.kind() == Kind.BROKER_MISSING);
         String cause = ids.size() == 1
-                ? "broker " + ids.get(0) + (areDown ? " is down" : " does not respond")
+                ? "broker " + ids.getFirst() + (areDown ? " is down" : " does not respond")
                 : "brokers " + String.join(", ", ids) + (areDown ? " are down" : " do not respond");
         long offline =
                 effects.stream().filter(each -> each.kind() == Kind.OFFLINE).count();

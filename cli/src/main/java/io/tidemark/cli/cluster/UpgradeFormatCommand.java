@@ -56,7 +56,7 @@ final class UpgradeFormatCommand implements Callable<Integer> {
         }
         if (isNeeded && !dryRun.isAsked()) {
             // Its result is not shown: after a change of controller, the repeated request finds nothing left to do.
-            var unused = upgrade(Wire.Effect.APPLIED);
+            var _ = upgrade(Wire.Effect.APPLIED);
             sentence = "raised" + change;
         }
         JsonObject json = new JsonObject();

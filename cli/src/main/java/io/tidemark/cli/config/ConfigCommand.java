@@ -56,7 +56,7 @@ public final class ConfigCommand {
         @Override
         public Integer call() {
             ConfigEntry entry = read(cluster, target.kind(), target.name(), target.arguments(1, 1, "setting name"))
-                    .get(0);
+                    .getFirst();
             output.output().sentence(ConfigReader.json(entry), entry.key(), entry.value());
             return ExitCode.OK;
         }

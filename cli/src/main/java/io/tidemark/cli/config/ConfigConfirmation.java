@@ -93,7 +93,7 @@ public final class ConfigConfirmation {
                     metadata.topics().values(),
                     brokers.all().flatMap(Optional::stream).toList()));
         }
-        return sentences;
+        return List.copyOf(sentences);
     }
 
     private boolean disablesTiering(Map<String, String> after) {
@@ -108,7 +108,7 @@ public final class ConfigConfirmation {
     private boolean inheritsUncleanElections() {
         ConfigEntry entry = ConfigReader.select(
                         new ConfigReader(cluster, admin).read(kind, name), List.of(UNCLEAN_ELECTION))
-                .get(0);
+                .getFirst();
         return entry.values().values().stream().skip(1).limit(1).anyMatch("true"::equals);
     }
 }

@@ -63,7 +63,7 @@ final class ConfigDiff implements Callable<Integer> {
 
     private List<String> names(ConfigReader reader) {
         if (target.kind() == ConfigTarget.Kind.cluster) {
-            var unused = target.arguments(0, 0, "nothing");
+            var _ = target.arguments(0, 0, "nothing");
             return reader.liveBrokers();
         }
         return Stream.concat(

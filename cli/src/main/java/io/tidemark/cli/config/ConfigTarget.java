@@ -39,11 +39,11 @@ final class ConfigTarget {
         if (kind == Kind.cluster) {
             return "";
         }
-        if (words.isEmpty() || words.get(0).isEmpty()) {
+        if (words.isEmpty() || words.getFirst().isEmpty()) {
             throw new CommandFailure(
                     ExitCode.USAGE, "the " + (kind == Kind.loggers ? Kind.broker : kind) + " must be specified");
         }
-        return words.get(0);
+        return words.getFirst();
     }
 
     /** The words after the name; fails unless there are that many of what is {@code expected}. */

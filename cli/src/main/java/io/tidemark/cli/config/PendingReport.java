@@ -32,7 +32,7 @@ final class PendingReport {
                     ExitCode.USAGE,
                     "--pending-restart applies only to a broker or the cluster: other settings never need a restart");
         }
-        var unused = target.arguments(0, 0, "nothing");
+        var _ = target.arguments(0, 0, "nothing");
         if (target.kind() == ConfigTarget.Kind.broker) {
             int brokerId = ConfigTarget.brokerId(target.name());
             List<PendingSetting> settings = cluster.talk(admin -> new ConfigReader(cluster, admin).pending(brokerId));

@@ -105,7 +105,8 @@ public final class ConsoleCommand implements Callable<Integer> {
         try (Sampling sampling = new Sampling(new SystemClock(), joined(cluster.bootstrap()))) {
             Context context = context(admin, first, sampling, connection.options());
             addSections(context, serdes);
-            String name = connection.profile().orElse(cluster.bootstrap().get(0).toString());
+            String name =
+                    connection.profile().orElse(cluster.bootstrap().getFirst().toString());
             listen(new Site(context, name, first.clusterId()));
         }
         return ExitCode.INTERRUPTED;

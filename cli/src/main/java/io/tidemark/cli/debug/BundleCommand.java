@@ -146,7 +146,7 @@ final class BundleCommand implements Callable<Integer>, UsefulWithoutCluster {
             if (unchecked != null) {
                 throw unchecked;
             }
-            var unused = cluster.talk(admin -> collect(bundle, admin, timeout));
+            var _ = cluster.talk(admin -> collect(bundle, admin, timeout));
         } catch (CommandFailure e) {
             if (List.of(ExitCode.USAGE, ExitCode.REFUSED, ExitCode.INTERRUPTED).contains(e.exitCode())) {
                 throw e;

@@ -16,7 +16,7 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Proxy;
-import java.net.URL;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -155,7 +155,7 @@ final class ClusterParts {
         }
         if (!problems.isEmpty()) {
             throw new IOException(
-                    problems.get(0) + (problems.size() > 1 ? "; and " + (problems.size() - 1) + " more" : ""));
+                    problems.getFirst() + (problems.size() > 1 ? "; and " + (problems.size() - 1) + " more" : ""));
         }
     }
 
@@ -179,7 +179,7 @@ final class ClusterParts {
             throw new IOException("the broker serves HTTP at " + http + " only; collect a bundle on its machine");
         }
         HttpURLConnection connection = (HttpURLConnection)
-                new URL("http", http.host(), http.port(), "/metrics").openConnection(Proxy.NO_PROXY);
+                URI.create("http://" + http + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout((int) Math.min(timeout.toMillis(), Integer.MAX_VALUE));
         connection.setReadTimeout(connection.getConnectTimeout());

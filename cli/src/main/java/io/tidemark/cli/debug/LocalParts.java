@@ -89,7 +89,7 @@ final class LocalParts {
             List<String> command = List.of(
                     Files.readString(Path.of("/proc", Long.toString(pid), "cmdline"), StandardCharsets.ISO_8859_1)
                             .split("\0", -1));
-            if (!command.get(0).endsWith("java") || !command.contains(BROKER_MAIN)) {
+            if (!command.getFirst().endsWith("java") || !command.contains(BROKER_MAIN)) {
                 throw new IOException("process " + pid + " is not a Tidemark broker");
             }
             Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");

@@ -183,7 +183,7 @@ final class SelfHealing {
     }
 
     private long begin() {
-        long unused = load.takeLongestWaitMs();
+        var _ = load.takeLongestWaitMs();
         return clock.monotonicNs();
     }
 

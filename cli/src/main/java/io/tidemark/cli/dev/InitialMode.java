@@ -88,7 +88,8 @@ final class InitialMode {
         try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap, PATIENCE))) {
             // An external ZooKeeper may hold a cluster that is older than this directory.
             if (admin.describeCluster().join().topics().isEmpty()
-                    && admin.describeConfigs(bootstrap.get(0)).join().stream().noneMatch(InitialMode::isChosenMode)) {
+                    && admin.describeConfigs(bootstrap.getFirst()).join().stream()
+                            .noneMatch(InitialMode::isChosenMode)) {
                 ConfigChange change =
                         new ConfigChange(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of(KEY, mode)), new TreeSet<>());
                 admin.alterBrokerConfigs(change, Wire.Effect.APPLIED).join();

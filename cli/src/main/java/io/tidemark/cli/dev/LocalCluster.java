@@ -119,7 +119,7 @@ public final class LocalCluster {
     private static ClusterFile layOut(Path directory, int brokers) throws IOException {
         List<Integer> ports = FreePorts.of(new SystemRandomness()).find(1 + 4 * brokers);
         ClusterFile file = new ClusterFile();
-        file.zookeeper = LOOPBACK + ":" + ports.get(0);
+        file.zookeeper = LOOPBACK + ":" + ports.getFirst();
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < brokers; i++) {
             BrokerEntry broker = new BrokerEntry();
@@ -385,7 +385,7 @@ public final class LocalCluster {
     private static String lastLine(Path log) {
         try {
             List<String> lines = Files.readAllLines(log);
-            return lines.isEmpty() ? "" : ": " + lines.get(lines.size() - 1);
+            return lines.isEmpty() ? "" : ": " + lines.getLast();
         } catch (IOException | UncheckedIOException e) {
             return "";
         }

@@ -42,7 +42,7 @@ record ServerProcess(long pid, String mark) {
         try {
             return new ServerProcess(builder.start().pid(), mark);
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot start " + command.get(0) + ": " + e.getMessage());
+            throw new CommandFailure(ExitCode.FAILED, "cannot start " + command.getFirst() + ": " + e.getMessage());
         }
     }
 

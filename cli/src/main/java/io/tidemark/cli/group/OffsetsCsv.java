@@ -3,6 +3,7 @@ package io.tidemark.cli.group;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.tidemark.cli.support.Document;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class OffsetsCsv {
                         .map(cell -> cell.toLowerCase(Locale.ROOT))
                         .toList();
                 // A row of data ends in a number, whatever its topic is called.
-                if (columns.containsAll(WITHOUT_GROUP) || WITH_GROUP.contains(columns.get(columns.size() - 1))) {
+                if (columns.containsAll(WITHOUT_GROUP) || WITH_GROUP.contains(columns.getLast())) {
                     checkHeader(line, columns);
                     continue;
                 }
@@ -90,13 +91,13 @@ final class OffsetsCsv {
         try (CsvReader<CsvRecord> reader = CsvReader.builder()
                 .fieldSeparator(separator.find() ? separator.group(1).charAt(0) : ',')
                 .skipEmptyLines(false)
-                .allowExtraFields(true)
-                .allowMissingFields(true)
+                .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
                 .ofCsvRecord(text)) {
             reader.forEach(rows::add);
             return rows;
         } catch (CsvParseException | IOException e) {
-            long line = rows.isEmpty() ? 1 : rows.get(rows.size() - 1).getStartingLineNumber() + 1;
+            long line = rows.isEmpty() ? 1 : rows.getLast().getStartingLineNumber() + 1;
             throw OffsetsFile.error(line, "malformed CSV; check its quotes");
         }
     }

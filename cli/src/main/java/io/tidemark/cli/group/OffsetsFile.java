@@ -65,7 +65,7 @@ final class OffsetsFile {
         }
         Map<TopicPartition, Entry> seen = new TreeMap<>();
         for (Entry entry : entries) {
-            String first = entries.get(0).group();
+            String first = entries.getFirst().group();
             require(
                     entry.group().equals(first),
                     entry.line(),

@@ -87,9 +87,9 @@ final class LogCheckpoints implements Callable<Integer> {
         SortedMap<TopicPartition, Map<Kind, Long>> rows = new TreeMap<>();
         report.checkpoints()
                 .forEach((kind, stored) -> stored.value()
-                        .ifPresent(offsets -> offsets.forEach((partition, offset) -> rows.computeIfAbsent(
-                                        partition, unused -> new EnumMap<>(Kind.class))
-                                .put(kind, offset))));
+                        .ifPresent(offsets -> offsets.forEach(
+                                (partition, offset) -> rows.computeIfAbsent(partition, _ -> new EnumMap<>(Kind.class))
+                                        .put(kind, offset))));
         return rows.entrySet().stream()
                 .map(entry -> new Row(entry.getKey(), entry.getValue()))
                 .toList();

@@ -123,7 +123,7 @@ final class LogFind implements Callable<Integer> {
                     "give exactly one of --offset (not negative), --time and --key",
                     "tidemark log find --help");
         }
-        return asked.get(0);
+        return asked.getFirst();
     }
 
     private static long timestampMs(String text) {

@@ -59,7 +59,7 @@ final class MirrorMoveGroup implements Callable<Integer> {
     }
 
     private int run(MirrorSession session) {
-        var unused = session.describe(name);
+        var _ = session.describe(name);
         confirmation.require(
                 group,
                 List.of(

@@ -230,7 +230,7 @@ final class MirrorReset implements Callable<Integer> {
             }
             read = logs.read(range);
         }
-        return read.entries().isEmpty() ? offset : read.entries().get(0).offset();
+        return read.entries().isEmpty() ? offset : read.entries().getFirst().offset();
     }
 
     private void apply(

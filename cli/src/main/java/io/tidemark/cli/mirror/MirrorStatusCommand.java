@@ -114,8 +114,8 @@ final class MirrorStatusCommand implements Callable<Integer> {
             }
             if (waited.compareTo(limit) >= 0) {
                 throw behind.isEmpty()
-                        ? giveUp(survey, ExitCode.TIMED_OUT, lacks.get(0).text())
-                        : giveUp(survey, ExitCode.TIMED_OUT, behind.get(0), "has not caught up in time");
+                        ? giveUp(survey, ExitCode.TIMED_OUT, lacks.getFirst().text())
+                        : giveUp(survey, ExitCode.TIMED_OUT, behind.getFirst(), "has not caught up in time");
             }
             Pause.rest(POLL);
         }

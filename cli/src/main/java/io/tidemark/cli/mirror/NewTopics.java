@@ -133,7 +133,7 @@ record NewTopics(String link, List<Row> rows, int hidden) {
                 return;
             }
             Map<String, String> refused = refusals(session);
-            String first = missing.get(0).name();
+            String first = missing.getFirst().name();
             String which = "topic " + first + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more");
             if (missing.stream().allMatch(row -> refused.containsKey(row.name()))) {
                 throw session.failure(ExitCode.FAILED, which + ": " + refused.get(first), see);

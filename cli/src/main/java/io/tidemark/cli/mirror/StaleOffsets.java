@@ -29,7 +29,7 @@ record StaleOffsets(MirrorSession session, SortedMap<String, List<TopicPartition
         GroupList all = session.answer(groups.list());
         if (!all.problems().isEmpty()) {
             throw session.failure(
-                    ExitCode.FAILED, "cannot list all groups: " + all.problems().get(0), "repeat the command");
+                    ExitCode.FAILED, "cannot list all groups: " + all.problems().getFirst(), "repeat the command");
         }
         SortedMap<String, List<TopicPartition>> byGroup = new TreeMap<>();
         Set<String> queues = new TreeSet<>();

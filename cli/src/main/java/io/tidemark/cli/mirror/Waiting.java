@@ -59,7 +59,7 @@ final class Waiting {
     }
 
     static String summary(List<String> reasons) {
-        return reasons.get(0) + (reasons.size() == 1 ? "" : " (and " + Units.count(reasons.size() - 1L) + " more)");
+        return reasons.getFirst() + (reasons.size() == 1 ? "" : " (and " + Units.count(reasons.size() - 1L) + " more)");
     }
 
     /** For a {@link Progress}. */

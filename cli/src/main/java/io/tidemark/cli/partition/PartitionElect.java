@@ -111,7 +111,7 @@ final class PartitionElect implements Callable<Integer> {
             return plan;
         }
         confirmation.requireName(
-                offline.get(0).topic(),
+                offline.getFirst().topic(),
                 "Acknowledged records of "
                         + offline.stream().map(PartitionName::of).toList()
                         + " that exist only on unavailable brokers will be lost.",
@@ -122,7 +122,7 @@ final class PartitionElect implements Callable<Integer> {
         SortedMap<TopicPartition, ElectionResult> results = new TreeMap<>();
         plan.forEach(each -> results.put(each.partition(), each));
         ask(admin, offline, Wire.Effect.APPLIED).forEach(each -> results.put(each.partition(), each));
-        boolean unused = Pause.until(() -> learnLeaders(admin, results), cluster.timeout());
+        boolean _ = Pause.until(() -> learnLeaders(admin, results), cluster.timeout());
         return List.copyOf(results.values());
     }
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 public final class ProfileCommand {
     private ProfileCommand() {}
 
-    private abstract static class Subcommand implements Callable<Integer> {
+    abstract static class Subcommand implements Callable<Integer> {
         @Mixin
         OutputOption output = new OutputOption();
 

@@ -96,7 +96,7 @@ final class ProfileStore {
 
     /** The file that {@link #edit} writes. */
     Path ownFile() {
-        return files.get(0);
+        return files.getFirst();
     }
 
     /** A path in a profile is relative to the profile's file, or begins with {@code ~/}. */

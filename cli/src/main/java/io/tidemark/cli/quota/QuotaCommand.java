@@ -99,7 +99,7 @@ public final class QuotaCommand {
             ClientQuota before = cluster.ask(
                             "cannot change the quotas of " + change.entity(),
                             admin -> admin.alterQuotas(List.of(change), dryRun.effect()))
-                    .get(0);
+                    .getFirst();
             ClientQuota after = change.applyTo(before);
             boolean differs = !after.equals(before);
             JsonObject json = QuotaText.json(after);

@@ -174,7 +174,7 @@ final class PlanCommand extends SessionCommand {
 
     private Function<Planner, Plan> alone(Function<Planner, Plan> wanted) {
         if (!words.isEmpty()) {
-            throw Arguments.expected("no arguments after " + goal, words.get(0));
+            throw Arguments.expected("no arguments after " + goal, words.getFirst());
         }
         return wanted;
     }

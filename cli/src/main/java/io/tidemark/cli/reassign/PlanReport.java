@@ -73,7 +73,7 @@ final class PlanReport {
                 .map(PartitionMove::partition)
                 .toList();
         if (!tight.isEmpty()) {
-            output.note(SpareReplicas.warning(PartitionName.of(tight.get(0))
+            output.note(SpareReplicas.warning(PartitionName.of(tight.getFirst())
                     + (tight.size() > 1 ? " and " + PlanFormat.count(tight.size() - 1L, "more partition") : "")));
         }
     }

@@ -142,7 +142,7 @@ final class Submission {
 
     private static List<PartitionMove> moves(PlanCheck check) {
         if (!check.conflicts().isEmpty()) {
-            Plan.Problem first = check.conflicts().get(0);
+            Plan.Problem first = check.conflicts().getFirst();
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "nothing was started: the plan has "

@@ -39,7 +39,7 @@ record FormatString(String fields, List<byte[]> literals) {
     /** The format that {@code -K} stands for. */
     static String keyAndValue(String delimiter) {
         String literal = delimiter.replace("%", "%%");
-        if (parse(literal, "").literals().get(0).length == 0) {
+        if (parse(literal, "").literals().getFirst().length == 0) {
             throw new IllegalArgumentException("the delimiter must not be empty");
         }
         return "%k" + literal + "%v\\n";

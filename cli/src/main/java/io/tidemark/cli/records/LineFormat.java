@@ -53,7 +53,7 @@ final class LineFormat {
     /** @throws IllegalArgumentException if the line does not match */
     InputRecord parse(byte[] line) {
         InputRecord record = new InputRecord();
-        int at = expect(line, 0, literals.get(0));
+        int at = expect(line, 0, literals.getFirst());
         for (int i = 0; i < fields.length(); i++) {
             byte[] after = literals.get(i + 1);
             int end = i == fields.length() - 1 ? line.length - after.length : Bytes.indexOf(line, after, at);

@@ -55,7 +55,7 @@ final class LineReader {
             parts.add(Arrays.copyOfRange(buffer, from, end));
         }
         if (parts.size() <= 1) {
-            return parts.isEmpty() ? null : parts.get(0);
+            return parts.isEmpty() ? null : parts.getFirst();
         }
         byte[] line = new byte[sizeBytes];
         int filled = 0;

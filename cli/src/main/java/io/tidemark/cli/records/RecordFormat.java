@@ -38,7 +38,7 @@ final class RecordFormat {
     }
 
     void write(DecodedRecord record, OutputStream out) throws IOException {
-        out.write(format.literals().get(0));
+        out.write(format.literals().getFirst());
         for (int i = 0; i < format.fields().length(); i++) {
             field(format.fields().charAt(i), record, out);
             out.write(format.literals().get(i + 1));

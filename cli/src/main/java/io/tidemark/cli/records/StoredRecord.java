@@ -63,8 +63,8 @@ record StoredRecord(TopicPartition partition, long offset) {
         long startNs = clock.monotonicNs();
         while (clock.monotonicNs() - startNs < timeout.toNanos()) {
             List<ConsumerRecord> records = consumer.poll(POLL, 1);
-            if (!records.isEmpty() && records.get(0).offset() == offset) {
-                return requireCopyable(records.get(0).record());
+            if (!records.isEmpty() && records.getFirst().offset() == offset) {
+                return requireCopyable(records.getFirst().record());
             } else if (consumer.position(partition) > offset) {
                 throw failure(ExitCode.FAILED, "compaction has removed it, or it is a transaction's marker");
             }

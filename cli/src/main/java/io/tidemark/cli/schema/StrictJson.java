@@ -1,24 +1,23 @@
 package io.tidemark.cli.schema;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /** Reads one JSON value within the {@link Limits}. Numbers keep their digits, and a key may not occur twice. */
 public final class StrictJson {
     private static final JsonFactory PLAIN = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .build();
     private static final JsonFactory COMMENTED =
             PLAIN.rebuild().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
@@ -46,20 +45,19 @@ public final class StrictJson {
 
     private static JsonElement read(JsonFactory factory, String text, String lineLabel) throws SchemaException {
         new Walk().addSize(text.length());
-        try (JsonParser parser = factory.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
+        String content = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), content)) {
             try {
                 return new StrictJson(parser).document();
             } catch (SchemaException e) {
-                JsonLocation at = parser.currentLocation();
+                TokenStreamLocation at = parser.currentLocation();
                 String line = lineLabel.isEmpty() ? "" : lineLabel + at.getLineNr() + ", ";
                 throw new SchemaException(line + "column " + at.getColumnNr() + ": " + e.getMessage());
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private JsonElement document() throws IOException, SchemaException {
+    private JsonElement document() throws SchemaException {
         try {
             if (parser.nextToken() == null) {
                 throw walk.refuse("not valid JSON: the text is empty");
@@ -69,24 +67,24 @@ public final class StrictJson {
                 throw walk.refuse("not valid JSON: more text follows the value");
             }
             return value;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw walk.refuse("not valid JSON: " + ADVICE.split(e.getOriginalMessage(), 2)[0]);
         }
     }
 
-    private JsonElement value() throws IOException, SchemaException {
+    private JsonElement value() throws SchemaException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object();
             case START_ARRAY -> array();
-            case VALUE_STRING -> new JsonPrimitive(Scalars.wellFormed(parser.getText(), walk));
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Scalars.ofNumber(parser.getText(), walk);
+            case VALUE_STRING -> new JsonPrimitive(Scalars.wellFormed(parser.getString(), walk));
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Scalars.ofNumber(parser.getString(), walk);
             case VALUE_TRUE, VALUE_FALSE -> new JsonPrimitive(parser.getBooleanValue());
             case VALUE_NULL -> JsonNull.INSTANCE;
             default -> throw walk.refuse("not valid JSON: a value is missing");
         };
     }
 
-    private JsonObject object() throws IOException, SchemaException {
+    private JsonObject object() throws SchemaException {
         JsonObject object = new JsonObject();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = Scalars.wellFormed(parser.currentName(), walk);
@@ -101,7 +99,7 @@ public final class StrictJson {
         return object;
     }
 
-    private JsonArray array() throws IOException, SchemaException {
+    private JsonArray array() throws SchemaException {
         JsonArray array = new JsonArray();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             walk.enter(array.size());

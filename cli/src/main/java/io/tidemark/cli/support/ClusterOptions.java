@@ -123,7 +123,7 @@ public final class ClusterOptions implements ClusterAccess {
         return TlsMismatch.find(what, bootstrap(), tls().isPresent())
                 .or(() -> tls().isPresent()
                         ? Optional.empty()
-                        : KafkaListenerProbe.find(what, bootstrap().get(0)))
+                        : KafkaListenerProbe.find(what, bootstrap().getFirst()))
                 .orElseGet(() -> ClosedConnections.addTo(explained, bootstrap()));
     }
 }

@@ -141,7 +141,7 @@ public final class Confirmation {
     /** Of the last question. */
     private CommandFailure refused(String refusal, String next) {
         if (!canAsk()) {
-            warn(questions.get(questions.size() - 1));
+            warn(questions.getLast());
         }
         return new CommandFailure(ExitCode.REFUSED, refusal + ": not confirmed", next);
     }

@@ -37,7 +37,7 @@ final class KafkaListenerProbe {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             try {
                 // A gRPC listener sends first, and would log the request as a client's mistake.
-                int unused = in.read();
+                var _ = in.read();
                 return false;
             } catch (SocketTimeoutException silent) {
                 socket.getOutputStream().write(API_VERSIONS);

@@ -28,7 +28,7 @@ public final class Pause {
 
     /** Lets the time pass; an interrupt fails the command. */
     public static void rest(Duration time) {
-        boolean unused = until(() -> false, time);
+        boolean _ = until(() -> false, time);
         if (Thread.currentThread().isInterrupted()) {
             throw new CommandFailure(ExitCode.INTERRUPTED, "interrupted");
         }

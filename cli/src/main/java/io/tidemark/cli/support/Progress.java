@@ -72,7 +72,7 @@ public final class Progress implements AutoCloseable {
         Progress progress = new Progress(mode, err);
         if (mode != Mode.NONE) {
             long periodMs = mode == Mode.LIVE ? LIVE_PERIOD_MS : PLAIN_PERIOD_MS;
-            var unused = progress.ticker.scheduleAtFixedRate(
+            var _ = progress.ticker.scheduleAtFixedRate(
                     () -> progress.show(Printable.of(line.get())), periodMs, periodMs, TimeUnit.MILLISECONDS);
         }
         return progress;

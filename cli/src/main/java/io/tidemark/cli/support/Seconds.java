@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class Seconds implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-        // No lambdas: Java 17 archives none of a class that implements an interface of picocli.
+        // No lambdas: Java archives none of a class that implements an interface of picocli.
         Duration time =
                 Quantities.time(text.matches("\\d+") ? text + "s" : text).orElse(null);
         if (time == null || time.toMillisPart() != 0) {

@@ -1,8 +1,8 @@
 package io.tidemark.cli.support;
 
 /**
- * Which of the three standard streams a person sits at. The launch script finds out and says so in a property, for Java 17
- * itself only knows whether all of them are.
+ * Which of the three standard streams a person sits at. The launch script finds out and says so in a property, for Java
+ * itself only knows whether input and output both are.
  */
 public record Terminals(boolean input, boolean output, boolean error) {
     /** Digits of the streams that are terminals, such as {@code 02}. */

@@ -32,7 +32,7 @@ public final class TopicLookup {
     /** The topic, if it exists, asked over an open connection; else the command fails. */
     public Metadata.Topic find(Admin admin, String name) {
         Question question = new Question(admin, name);
-        boolean unused = Pause.until(question::ask, NEWS_TRAVELS);
+        boolean _ = Pause.until(question::ask, NEWS_TRAVELS);
         Metadata.Topic topic = question.topic;
         if (topic == null) {
             throw unknown(name, cluster.answer(what, admin.describeCluster()));

@@ -31,7 +31,7 @@ public final class Yaml {
         } else if (element instanceof JsonArray items) {
             for (JsonElement item : items) {
                 List<String> nested = lines(item);
-                lines.add("- " + nested.get(0));
+                lines.add("- " + nested.getFirst());
                 nested.stream().skip(1).forEach(line -> lines.add("  " + line));
             }
         } else {

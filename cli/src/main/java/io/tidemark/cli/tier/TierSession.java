@@ -83,7 +83,7 @@ record TierSession(ClusterOptions cluster, Admin admin, String what) {
                             + topics.stream().map(each -> each.id().toString()).collect(Collectors.joining(", ")),
                     "compare them with tidemark tier list " + name + ", and choose one with --topic-id");
         }
-        return topics.get(0);
+        return topics.getFirst();
     }
 
     private CommandFailure notFound(String why) {

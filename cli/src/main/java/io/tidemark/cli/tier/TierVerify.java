@@ -153,7 +153,7 @@ final class TierVerify implements Callable<Integer> {
             }
         }
         unseen.stream().sorted().map(StoredTopic::empty).forEach(chosen::add);
-        return chosen;
+        return List.copyOf(chosen);
     }
 
     private Row check(TierSession session, String topic, StoredPartition partition) {

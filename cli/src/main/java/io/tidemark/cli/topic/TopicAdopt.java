@@ -108,7 +108,7 @@ public final class TopicAdopt implements Callable<Integer> {
         Listing<AdoptedTopic.Partition> listing = Listing.<AdoptedTopic.Partition>of(
                         TopicAdopt::json, row -> name + "/" + row.partition())
                 .number("PARTITION", AdoptedTopic.Partition::partition)
-                .number("LEADER", row -> row.replicas().get(0))
+                .number("LEADER", row -> row.replicas().getFirst())
                 .text("REPLICAS", row -> TopicDescribe.joined(row.replicas()))
                 .number("LEADER EPOCH", AdoptedTopic.Partition::leaderEpoch)
                 .number("END OFFSET", AdoptedTopic.Partition::endOffset);
@@ -122,7 +122,7 @@ public final class TopicAdopt implements Callable<Integer> {
             return List.of("nothing to adopt: " + topic + " already includes every partition that has stray replicas");
         }
         String verb = dryRun.isAsked() ? "would adopt " : "adopted ";
-        if (adopted.partitions().get(0).partition() > 0) {
+        if (adopted.partitions().getFirst().partition() > 0) {
             return List.of(verb + "the last partitions of " + topic + ", which keeps its settings");
         }
         return List.of(
@@ -148,7 +148,7 @@ public final class TopicAdopt implements Callable<Integer> {
     private static JsonObject json(AdoptedTopic.Partition row) {
         JsonObject json = new JsonObject();
         json.addProperty("partition", row.partition());
-        json.addProperty("leader", row.replicas().get(0));
+        json.addProperty("leader", row.replicas().getFirst());
         json.add("replicas", TopicDescribe.array(row.replicas()));
         json.addProperty("leaderEpoch", row.leaderEpoch());
         json.addProperty("endOffset", row.endOffset());

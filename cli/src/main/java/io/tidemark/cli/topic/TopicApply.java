@@ -74,7 +74,7 @@ final class TopicApply extends TopicsFileCommand {
         }
         apply(admin, plan);
         // Brokers learn of changes after the controller has responded, and a diff may follow at once.
-        boolean unused = Pause.until(() -> isVisible(admin, wanted), PROPAGATION);
+        boolean _ = Pause.until(() -> isVisible(admin, wanted), PROPAGATION);
         return ExitCode.OK;
     }
 
@@ -99,7 +99,7 @@ final class TopicApply extends TopicsFileCommand {
         if (unsupported.isEmpty()) {
             return;
         }
-        Difference first = unsupported.get(0);
+        Difference first = unsupported.getFirst();
         throw new CommandFailure(
                 ExitCode.REFUSED,
                 "cannot change " + first.key() + " of topic " + first.name() + " from " + first.current() + " to "
@@ -123,20 +123,24 @@ final class TopicApply extends TopicsFileCommand {
     }
 
     private void send(Admin admin, Step step, Wire.Effect effect) {
-        CompletableFuture<?> response;
-        if (step instanceof Create create) {
-            TopicSpec topic = create.topic();
-            response = admin.createTopic(new Wire.TopicCreation(
-                    topic.name(), topic.partitions(), topic.replicationFactor(), topic.configs(), List.of(), effect));
-        } else if (step instanceof Grow grow) {
-            response = admin.addPartitions(grow.topic().name(), grow.topic().partitions(), List.of(), effect);
-        } else if (step instanceof Alter alter) {
-            response = admin.alterTopic(
-                    new Wire.TopicAlteration(alter.topic().name(), alter.set(), alter.unset(), effect));
-        } else {
-            response = admin.alterAcls(((Acls) step).change(), effect);
-        }
-        var unused = cluster.answer("cannot " + step.title(), response);
+        CompletableFuture<?> response = switch (step) {
+            case Create create -> {
+                TopicSpec topic = create.topic();
+                yield admin.createTopic(new Wire.TopicCreation(
+                        topic.name(),
+                        topic.partitions(),
+                        topic.replicationFactor(),
+                        topic.configs(),
+                        List.of(),
+                        effect));
+            }
+            case Grow grow ->
+                admin.addPartitions(grow.topic().name(), grow.topic().partitions(), List.of(), effect);
+            case Alter alter ->
+                admin.alterTopic(new Wire.TopicAlteration(alter.topic().name(), alter.set(), alter.unset(), effect));
+            case Acls acls -> admin.alterAcls(acls.change(), effect);
+        };
+        var _ = cluster.answer("cannot " + step.title(), response);
     }
 
     private void warnWithoutSpareReplica(Step step) {

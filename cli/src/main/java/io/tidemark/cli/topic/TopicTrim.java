@@ -134,7 +134,7 @@ final class TopicTrim implements Callable<Integer> {
                                     .number(dryRun.isAsked() ? "WOULD START AT" : "STARTS AT", Start::offset),
                             starts);
         } else {
-            Start only = starts.get(0);
+            Start only = starts.getFirst();
             output.output()
                     .sentence(
                             json(only),

@@ -93,7 +93,7 @@ final class TxnAbort extends TxnSubcommand {
         String what = "cannot abort transaction " + named;
         CompletableFuture<Optional<TxnDescription>> described =
                 admin.transactions().describe(named);
-        if (described.handle((unused, failure) -> isUnreadable(failure)).join()) {
+        if (described.handle((_, failure) -> isUnreadable(failure)).join()) {
             deleteUnreadable(admin, what, named);
             return;
         }

@@ -99,7 +99,7 @@ final class PasswordOptions {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // From Java 22 there is a console without a terminal, so both are checked.
+    @SuppressWarnings("SystemConsoleNull") // With some providers there is a console without a terminal, so both are checked.
     private static String prompt() {
         Console console = System.console();
         if (console == null || !Terminals.current().input()) {

@@ -154,7 +154,7 @@ public final class ZkCommand {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            ZkEntry node = ensemble.read(path, 1).get(0);
+            ZkEntry node = ensemble.read(path, 1).getFirst();
             output.output().sentence(json(node), node.path(), node.content());
             return ExitCode.OK;
         }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which class-data archive the distribution's scripts give to Java; here a script that prints its arguments. */
 final class ArchiveScriptsTest {
@@ -46,15 +47,14 @@ final class ArchiveScriptsTest {
         }
         Path java = Files.writeString(home.resolve("jdk/bin/java"), JAVA);
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        useJava(17);
+        useJava(25);
         writeJar("first");
     }
 
     @ParameterizedTest
-    @CsvSource({"17, class", "17, clXsses", "25, class", "25, clXsses"})
-    void shouldStartAServerWithoutADamagedArchiveUntilItIsReplaced(int version, String damaged) throws Exception {
+    @ValueSource(strings = {"class", "clXsses"})
+    void shouldStartAServerWithoutADamagedArchiveUntilItIsReplaced(String damaged) throws Exception {
         // given
-        useJava(version);
         run("libexec/archive-classes.sh", "--server");
         Path archive = archive();
 
@@ -96,7 +96,7 @@ final class ArchiveScriptsTest {
         writeJar("other");
 
         // then
-        assertThat(run("bin/tidemark-server", "--help")).doesNotContain("SharedArchiveFile");
+        assertThat(run("bin/tidemark-server", "--help")).doesNotContain("AOTCache");
     }
 
     @ParameterizedTest
@@ -117,6 +117,20 @@ final class ArchiveScriptsTest {
         // then
         assertThat(home.resolve("jdk/dumped")).content().contains(option);
         assertThat(run("bin/" + program, argument)).contains(option);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tidemark", "tidemark-server", "tidemark-zookeeper"})
+    void shouldRefuseAJavaThatIsTooOld(String program) throws Exception {
+        // given
+        useJava(24);
+
+        // when
+        Process process = command("bin/" + program, "--help").start();
+
+        // then
+        assertThat(process.getInputStream()).asString(UTF_8).contains("needs Java 25 or newer", "is Java 24");
+        assertThat(process.waitFor()).isEqualTo(69);
     }
 
     @Test

@@ -220,7 +220,7 @@ public final class Admin implements AutoCloseable {
     public CompletableFuture<Long> listOffset(TopicPartition partition, Wire.LogPosition position) {
         return calls.atLeader(partition, (leader, answer) -> {
             Wire.OffsetQuery query = new Wire.OffsetQuery(partition, leader.epoch(), position, leader.topicId());
-            var unused = leader.connection().listOffsets(List.of(query), reply -> answer.accept(offset(reply)));
+            var _ = leader.connection().listOffsets(List.of(query), reply -> answer.accept(offset(reply)));
         });
     }
 
@@ -228,7 +228,7 @@ public final class Admin implements AutoCloseable {
         if (reply instanceof Reply.Failure<?> failure) {
             return Reply.failed(failure.error(), failure.message());
         }
-        Wire.OffsetResult result = Objects.requireNonNull(reply.orNull()).get(0);
+        Wire.OffsetResult result = Objects.requireNonNull(reply.orNull()).getFirst();
         return result.error() == ErrorCode.NONE
                 ? Reply.of(result.offset())
                 : Reply.failed(result.error(), result.message());

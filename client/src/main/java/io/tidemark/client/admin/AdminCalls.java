@@ -249,10 +249,10 @@ final class AdminCalls {
         List<Endpoint> addresses = brokers.forAttempt(number);
         if (number > 1) {
             // While all brokers are down, no metadata can tell that one is back.
-            cluster.reconnect(addresses.get(0));
+            cluster.reconnect(addresses.getFirst());
         }
         if (addresses.size() == 1) {
-            each.call().accept(cluster.at(addresses.get(0)), answer);
+            each.call().accept(cluster.at(addresses.getFirst()), answer);
             return;
         }
         findResponsive(addresses, found -> {

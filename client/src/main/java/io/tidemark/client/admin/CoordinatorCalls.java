@@ -97,7 +97,7 @@ final class CoordinatorCalls {
 
     private <T> void list(
             Supplier<CompletableFuture<Listed<T>>> round, long deadlineNs, CompletableFuture<Listed<T>> result) {
-        var unused = round.get().whenComplete((list, failure) -> {
+        var _ = round.get().whenComplete((list, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (list.problems().isEmpty() || deadlineNs - cluster.clock().monotonicNs() <= 0) {

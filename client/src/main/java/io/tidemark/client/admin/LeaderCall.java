@@ -47,7 +47,7 @@ final class LeaderCall<T> {
             return;
         }
         watch.cancel();
-        var unused = isReplaced
+        var _ = isReplaced
                 .get()
                 .whenComplete((replaced, failure) -> cluster.loop().execute(() -> {
                     if (failure == null && replaced) {

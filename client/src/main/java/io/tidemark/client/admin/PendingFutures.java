@@ -25,7 +25,7 @@ final class PendingFutures {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable abort = () -> fail(result);
         pending.add(abort);
-        var unused = result.whenComplete((value, failure) -> pending.remove(abort));
+        var _ = result.whenComplete((value, failure) -> pending.remove(abort));
         if (closed) {
             abort.run();
         } else {

@@ -84,7 +84,7 @@ final class UsageSurvey {
         if (byBroker.isEmpty()) {
             throw failures.isEmpty()
                     ? new TidemarkException(ErrorCode.INVALID_REQUEST, "no running broker has an id in " + ids)
-                    : failures.get(0);
+                    : failures.getFirst();
         }
         return new ClusterUsage(byBroker, missing);
     }

@@ -359,7 +359,7 @@ final class FetchBuffer {
         boolean more = tryDrain(chunk, records, budget, state.endOffset);
         state.readOffset = more ? chunk.fromOffset : chunk.endOffset;
         if (!records.isEmpty()) {
-            state.readEpoch = records.get(records.size() - 1).leaderEpoch();
+            state.readEpoch = records.getLast().leaderEpoch();
         }
         if (!more) {
             state.readEpoch = chunk.epoch;

@@ -202,8 +202,8 @@ final class OpenFetches {
 
     private void onReply(int broker, Open fetch, Reply<List<Wire.FetchResult>> reply) {
         List<Wire.FetchResult> results = reply.orNull();
-        if (results != null && !results.isEmpty() && results.get(0).throttleMs() > 0) {
-            Duration throttle = Duration.ofMillis(results.get(0).throttleMs());
+        if (results != null && !results.isEmpty() && results.getFirst().throttleMs() > 0) {
+            Duration throttle = Duration.ofMillis(results.getFirst().throttleMs());
             throttledUntilNs.put(broker, cluster.clock().monotonicNs() + throttle.toNanos());
         }
         if (open.remove(broker, fetch)) {

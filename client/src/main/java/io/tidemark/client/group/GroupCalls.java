@@ -241,15 +241,15 @@ public final class GroupCalls {
         private void find(String name, @Nullable BrokerConnection overdue, Consumer<Reply<Integer>> then) {
             List<Endpoint> brokers = new ArrayList<>(cluster.inTurn());
             brokers.sort(Comparator.comparing(round::contains));
-            BrokerConnection next = cluster.at(brokers.get(0));
+            BrokerConnection next = cluster.at(brokers.getFirst());
             if (next.equals(overdue) || cluster.isSilent(next)) {
-                round.add(brokers.get(0));
+                round.add(brokers.getFirst());
                 Collections.rotate(brokers, -1);
             }
-            if (round.contains(brokers.get(0))) {
+            if (round.contains(brokers.getFirst())) {
                 round.clear();
             }
-            round.add(brokers.get(0));
+            round.add(brokers.getFirst());
             lookup = cluster.askAny(
                     brokers,
                     (broker, found) -> cluster.at(broker).group(kind.find().apply(name), found),

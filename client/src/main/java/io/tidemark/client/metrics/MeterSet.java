@@ -95,7 +95,7 @@ final class MeterSet {
     synchronized void close() {
         closed = true;
         while (!meters.isEmpty()) {
-            registry.remove(meters.remove(meters.size() - 1));
+            registry.remove(meters.removeLast());
         }
     }
 }

@@ -468,6 +468,6 @@ public final class AdminRequests {
         if (response.getReassignmentsCount() != 1) {
             throw new IllegalArgumentException(response.getReassignmentsCount() + " reassignments instead of one");
         }
-        return ReassignmentMapper.fromWire(response).get(0);
+        return ReassignmentMapper.fromWire(response).getFirst();
     }
 }

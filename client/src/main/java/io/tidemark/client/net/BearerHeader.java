@@ -26,7 +26,7 @@ final class BearerHeader extends CallCredentials implements ClientInterceptor {
 
     @Override
     public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
-        var unused = tokens.current().whenComplete((token, failure) -> {
+        var _ = tokens.current().whenComplete((token, failure) -> {
             if (failure == null) {
                 Metadata headers = new Metadata();
                 headers.put(KEY, "Bearer " + token);

@@ -219,7 +219,7 @@ public final class ClusterClient {
 
     /** Any broker; a different one each time. */
     public BrokerConnection any() {
-        return connections.to(inTurn().get(0));
+        return connections.to(inTurn().getFirst());
     }
 
     /** All known addresses; a different one comes first each time. Those that owe the response to a probe come last. */
@@ -240,7 +240,7 @@ public final class ClusterClient {
             }
         }
         ordered.addAll(skipped);
-        turn += candidates.indexOf(ordered.get(0));
+        turn += candidates.indexOf(ordered.getFirst());
         return ordered;
     }
 

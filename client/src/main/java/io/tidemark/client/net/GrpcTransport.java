@@ -165,6 +165,6 @@ public final class GrpcTransport implements ClientTransport {
 
     @Override
     public void close() {
-        var unused = group.shutdownGracefully(CLOSE_QUIET_MS, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        var _ = group.shutdownGracefully(CLOSE_QUIET_MS, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 }

@@ -39,7 +39,7 @@ final class HedgedCall<T> implements Cancellable {
     }
 
     Cancellable start() {
-        askNext(responsiveness.headStart(cluster.at(brokers.get(0))));
+        askNext(responsiveness.headStart(cluster.at(brokers.getFirst())));
         return this;
     }
 

@@ -21,7 +21,7 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
         if (http2 != null) {
             context.pipeline().remove(this);
             // A failed write closes the connection.
-            var unused = ((Http2ConnectionHandler) http2.handler())
+            var _ = ((Http2ConnectionHandler) http2.handler())
                     .encoder()
                     .writeSettings(http2, new Http2Settings().maxFrameSize(MAX_FRAME_BYTES), http2.newPromise());
             http2.flush();

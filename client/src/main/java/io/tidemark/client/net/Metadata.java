@@ -183,7 +183,7 @@ public record Metadata(
 
         /** Whether the partition has a leader other than its preferred (first) replica. */
         public boolean isNotPreferred() {
-            return !isOffline() && !replicas.isEmpty() && leader != replicas.get(0);
+            return !isOffline() && !replicas.isEmpty() && leader != replicas.getFirst();
         }
     }
 

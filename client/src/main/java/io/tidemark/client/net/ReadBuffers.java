@@ -98,7 +98,7 @@ final class ReadBuffers {
     }
 
     private Deque<Reused> idleOf(int capacity) {
-        return idle.computeIfAbsent(capacity, unused -> new ArrayDeque<>());
+        return idle.computeIfAbsent(capacity, _ -> new ArrayDeque<>());
     }
 
     /** A buffer that returns here with its last release. */

@@ -310,7 +310,7 @@ final class PartitionWriter {
             List<PendingBatch> doubtful = new ArrayList<>(again);
             doubtful.removeIf(batch -> !batch.isDoubtful());
             again.removeAll(doubtful);
-            return doubtful;
+            return List.copyOf(doubtful);
         }
         ProducerIdentity mine = identity;
         if (gapPlace != NO_PLACE && mine != null) {

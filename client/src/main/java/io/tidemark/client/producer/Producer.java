@@ -427,7 +427,7 @@ public final class Producer implements AutoCloseable {
             accumulator.flushing(true);
             sender.wake();
             if (transactions != null && transactions.machine().canAbort()) {
-                var unused = transactions.abort();
+                var _ = transactions.abort();
             }
             long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
             boolean inTime = mayWait;

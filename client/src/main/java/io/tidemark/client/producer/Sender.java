@@ -285,7 +285,7 @@ final class Sender {
                 reply -> cluster.loop().execute(() -> {
                     List<Wire.ProduceResult> results = reply.orNull();
                     if (results != null && !results.isEmpty()) {
-                        windows.responded(leader, sizeBytes, results.get(0).throttleMs(), nowNs());
+                        windows.responded(leader, sizeBytes, results.getFirst().throttleMs(), nowNs());
                     }
                     onReply(byPartition, numbers, reply);
                 }));

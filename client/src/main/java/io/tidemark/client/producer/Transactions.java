@@ -87,6 +87,7 @@ public final class Transactions {
     }
 
     /** See {@link Producer#sendOffsetsToTransaction}. One at a time; a commit waits for it. */
+    @SuppressWarnings("ReferenceEquality") // The future identifies the call.
     public CompletableFuture<Void> sendOffsets(Map<TopicPartition, CommittedOffset> offsets, GroupMembership member) {
         SortedMap<TopicPartition, CommittedOffset> copy = new TreeMap<>(offsets);
         return asFuture(() -> {

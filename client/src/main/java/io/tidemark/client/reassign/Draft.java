@@ -70,7 +70,7 @@ final class Draft {
         }
 
         boolean isLedBy(Load load) {
-            return target.get(0) == load.broker;
+            return target.getFirst() == load.broker;
         }
 
         boolean isChanged() {
@@ -309,7 +309,7 @@ final class Draft {
     }
 
     private void count(Entry entry, int sign) {
-        load(entry.target.get(0)).leaders += sign;
+        load(entry.target.getFirst()).leaders += sign;
         for (int broker : entry.target) {
             Load load = load(broker);
             load.weight += sign * entry.weight;

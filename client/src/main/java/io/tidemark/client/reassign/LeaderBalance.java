@@ -76,7 +76,7 @@ final class LeaderBalance {
     }
 
     private Stream<Set<Entry>> offersOf(Entry entry) {
-        return entry.target.stream().skip(1).map(follower -> offer(entry.target.get(0), follower));
+        return entry.target.stream().skip(1).map(follower -> offer(entry.target.getFirst(), follower));
     }
 
     private Set<Entry> offer(int from, int to) {

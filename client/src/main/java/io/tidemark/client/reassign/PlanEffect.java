@@ -89,6 +89,6 @@ public record PlanEffect(List<Broker> brokers) {
 
     private static void count(Map<Integer, Share> shares, List<Integer> replicas, long sizeBytes) {
         replicas.forEach(id ->
-                shares.merge(id, new Share(1, id.equals(replicas.get(0)) ? 1 : 0, sizeBytes), Share::plus));
+                shares.merge(id, new Share(1, id.equals(replicas.getFirst()) ? 1 : 0, sizeBytes), Share::plus));
     }
 }

@@ -69,7 +69,7 @@ final class ReplicaBalance {
         boolean leader = from.leaders - to.leaders > 1;
         Entry given = from.nearest(
                         wanted,
-                        entry -> (entry.target.get(0) == from.broker) == leader && draft.mayShift(entry, from, to))
+                        entry -> (entry.target.getFirst() == from.broker) == leader && draft.mayShift(entry, from, to))
                 .filter(entry -> Math.abs(entry.weight - nearest.weight) <= nearest.weight * SAME_SIZE)
                 .orElse(nearest);
         draft.shift(given, from, to, "balance replicas");

@@ -45,7 +45,7 @@ record ReplicaChoice(ClusterLayout layout, PlacementRules rules, Draft draft) {
             if (successor.isPresent()) {
                 target.set(target.indexOf(broker), successor.get());
             } else if (rules.waivers().contains(PlacementRules.Waiver.FEWER_REPLICAS)) {
-                target.remove(broker);
+                target.remove(/* element */ broker);
             } else {
                 draft.refuse(
                         entry,
@@ -60,7 +60,7 @@ record ReplicaChoice(ClusterLayout layout, PlacementRules rules, Draft draft) {
     void resize(Entry entry, int factor) {
         List<Integer> target = new ArrayList<>(entry.origin);
         while (target.size() > factor) {
-            target.remove(bestRemoval(entry, target));
+            target.remove(/* element */ bestRemoval(entry, target));
         }
         while (target.size() < factor) {
             Optional<Integer> added = bestAddition(entry, target, Set.of());
@@ -121,7 +121,7 @@ record ReplicaChoice(ClusterLayout layout, PlacementRules rules, Draft draft) {
                 Comparator.<Integer>comparingInt(id -> -layout.racksOf(without(replicas, Set.of(id))))
                         .thenComparing(id -> entry.partition.state().isr().contains(id))
                         .thenComparing(id -> layout.isReady(id))
-                        .thenComparing(id -> id.equals(entry.origin.get(0)))
+                        .thenComparing(id -> id.equals(entry.origin.getFirst()))
                         .thenComparingInt(id -> -draft.load(id).replicas.size()));
     }
 

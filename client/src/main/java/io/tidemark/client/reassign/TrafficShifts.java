@@ -11,9 +11,9 @@ record TrafficShifts(Draft draft, TrafficTally sent, TrafficTally received) {
     }
 
     void shift(Entry entry, Load from, Load to, String reason) {
-        Load leader = draft.load(entry.target.get(0));
+        Load leader = draft.load(entry.target.getFirst());
         draft.shift(entry, from, to, reason);
-        sent.move(sent.of(entry), leader, draft.load(entry.target.get(0)));
+        sent.move(sent.of(entry), leader, draft.load(entry.target.getFirst()));
         received.move(received.of(entry), from, to);
     }
 }

@@ -35,9 +35,9 @@ public final class Verification {
         }
         if (state.isOffline()) {
             findings.add("it has no leader");
-        } else if (state.isNotPreferred() && layout.isReady(state.replicas().get(0))) {
+        } else if (state.isNotPreferred() && layout.isReady(state.replicas().getFirst())) {
             findings.add("its leader is broker " + state.leader() + ", not the preferred "
-                    + state.replicas().get(0));
+                    + state.replicas().getFirst());
         }
         partition.copies().forEach((broker, copy) -> {
             if (copy.throttled()) {

@@ -48,7 +48,7 @@ public final class ClientSettings {
     public void set(String name, String value) {
         Optional<Key<?>> key = find(name);
         if (key.isPresent()) {
-            var unused = key.get().parse(value.strip());
+            var _ = key.get().parse(value.strip());
             values.put(name, value.strip());
         } else if (KafkaKeys.IGNORED.contains(name)) {
             LOG.warn("Kafka's setting {} has no effect in Tidemark's client", name);

@@ -43,7 +43,7 @@ public final class Credentials {
         this.chain = chainIn(files);
         this.key = chain.isEmpty()
                 ? null
-                : Pem.read(files.key().or(files::certificate).orElseThrow()).key(chain.get(0), Optional.empty());
+                : Pem.read(files.key().or(files::certificate).orElseThrow()).key(chain.getFirst(), Optional.empty());
         this.trust = trustIn(authorities);
     }
 

@@ -45,7 +45,7 @@ public final class TrialHandshake {
             run(
                     SslContextBuilder.forClient()
                             .endpointIdentificationAlgorithm("HTTPS")
-                            .trustManager(own.chain().get(0))
+                            .trustManager(own.chain().getFirst())
                             .build()
                             .newHandler(UnpooledByteBufAllocator.DEFAULT, address.host(), address.port()),
                     TlsContext.ofListenerWithoutAlpn(() -> own, ClientAuth.NONE, shown -> {})

@@ -46,7 +46,7 @@ public final class Serdes {
     private static byte[] encode(String text) throws IOException {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
-                var unused = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+                var _ = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
                 break;
             }
         }

@@ -69,7 +69,7 @@ final class ChunkPlan<K, V> {
         if (part.entries().isEmpty() && part.carry().isEmpty()) {
             return;
         }
-        Part<K, V> last = parts.isEmpty() ? null : parts.get(parts.size() - 1);
+        Part<K, V> last = parts.isEmpty() ? null : parts.getLast();
         if (last != null
                 && (last.unchanged() == null || part.unchanged() == null)
                 && last.carry().isEmpty()

@@ -107,7 +107,7 @@ public final class QuotaStore {
                     "this version cannot fully read {} entries in {}; what it cannot read throttles nobody. The first is {}",
                     skipped.size(),
                     ZkPaths.QUOTAS,
-                    Escapes.masked(skipped.get(0), 500));
+                    Escapes.masked(skipped.getFirst(), 500));
         }
         unreadable = skipped;
         quotas.sort(Comparator.comparing(ClientQuota::entity, QuotaEntity.ORDER));

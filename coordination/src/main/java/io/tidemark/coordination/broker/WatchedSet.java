@@ -152,7 +152,7 @@ final class WatchedSet<K, V> {
     /** The changes at the head of the queue that are written together, or one dry run. */
     private final class Batch {
         private final List<Change<K, V>> changes = new ArrayList<>(List.of(waiting.remove()));
-        private final boolean validateOnly = changes.get(0).validateOnly();
+        private final boolean validateOnly = changes.getFirst().validateOnly();
         private List<Runnable> successes = List.of();
         private int attempts;
 
@@ -258,7 +258,7 @@ final class WatchedSet<K, V> {
 
         private void committed(SetWrite.Nodes<K, V> nodes, ZkResult<List<ZkStat>> result) {
             if (result.isOk()) {
-                ZkStat root = Objects.requireNonNull(result.value()).get(0);
+                ZkStat root = Objects.requireNonNull(result.value()).getFirst();
                 writers.leave();
                 reader.written(new ZkNode(nodes.rootText(), root), nodes.chunks(), this::succeed);
             } else if (result.kind() == ZkResult.Kind.MULTI_FAILED) {

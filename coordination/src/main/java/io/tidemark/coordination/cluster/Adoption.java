@@ -115,13 +115,13 @@ final class Adoption {
             List<Integer> replicas = copies.holders(number, draft.rules());
             if (replicas.isEmpty()) {
                 replicas = Assignment.spread(racks, List.of(), 1, spec.replicationFactor(), number)
-                        .get(0);
+                        .getFirst();
             }
             AdoptedTopic.Partition partition = new AdoptedTopic.Partition(
                     number,
                     replicas,
                     leaderEpoch,
-                    copies.end(number, replicas.get(0)).endOffset());
+                    copies.end(number, replicas.getFirst()).endOffset());
             adopted.add(partition);
             added.put(number, new VersionedState(firstState(draft, topic, partition, copies), 0));
         }
@@ -157,7 +157,7 @@ final class Adoption {
     private PartitionState firstState(
             ClusterDraft draft, Topic topic, AdoptedTopic.Partition adopted, StrayCopies copies) {
         List<Integer> replicas = adopted.replicas();
-        LogEnd longest = copies.end(adopted.partition(), replicas.get(0));
+        LogEnd longest = copies.end(adopted.partition(), replicas.getFirst());
         List<Member> isr = replicas.stream()
                 .filter(broker -> copies.end(adopted.partition(), broker).compareTo(longest) == 0)
                 .map(draft.view()::entry)
@@ -166,7 +166,7 @@ final class Adoption {
         return TierChange.afterLoss(new PartitionState(
                 topic.id(),
                 new TopicPartition(topic.name(), adopted.partition()),
-                replicas.get(0),
+                replicas.getFirst(),
                 adopted.leaderEpoch(),
                 FIRST_PARTITION_EPOCH,
                 replicas,
@@ -258,7 +258,7 @@ final class Adoption {
                 ErrorCode.POLICY_VIOLATION,
                 "no broker has a copy of partitions " + missing
                         + "; use --create-missing-partitions to create them empty"
-                        + (missing.get(0) < copies.partitions()
+                        + (missing.getFirst() < copies.partitions()
                                 ? ""
                                 : ", or --partitions " + copies.partitions() + " if the topic never had them"));
     }

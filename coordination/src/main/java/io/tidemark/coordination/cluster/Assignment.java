@@ -31,7 +31,7 @@ final class Assignment {
         this.ring = ring(racks);
         this.countsCopies = !existing.isEmpty() || new TreeSet<>(racks.values()).size() > 1;
         for (List<Integer> replicas : existing) {
-            firsts.merge(replicas.get(0), 1, Integer::sum);
+            firsts.merge(replicas.getFirst(), 1, Integer::sum);
             replicas.forEach(broker -> copies.merge(broker, 1, Integer::sum));
         }
     }
@@ -110,12 +110,12 @@ final class Assignment {
 
     private void fill(List<Integer> replicas, int replicationFactor, int shift) {
         List<Integer> candidates =
-                rotated(rotated(ring, ring.indexOf(replicas.get(0))).subList(1, ring.size()), shift);
+                rotated(rotated(ring, ring.indexOf(replicas.getFirst())).subList(1, ring.size()), shift);
         Comparator<Integer> better = Comparator.<Integer>comparingLong(broker -> inRackOf(broker, replicas))
                 .thenComparingInt(broker -> countsCopies ? copies.getOrDefault(broker, 0) : 0);
         while (replicas.size() < replicationFactor) {
             Integer next = Collections.min(candidates, better);
-            candidates.remove(next);
+            candidates.remove(/* element */ next);
             replicas.add(next);
             copies.merge(next, 1, Integer::sum);
         }

@@ -94,7 +94,7 @@ final class AutopilotHolds {
     private void add(String kind, List<Integer> brokers, Predicate<Integer> applies, String state, String remedy) {
         List<Integer> found = brokers.stream().filter(applies).toList();
         if (!found.isEmpty()) {
-            String who = found.size() == 1 ? "broker " + found.get(0) + " is " : "brokers " + found + " are ";
+            String who = found.size() == 1 ? "broker " + found.getFirst() + " is " : "brokers " + found + " are ";
             holds.add(new Hold(kind, false, who + state, remedy));
         }
     }

@@ -121,22 +121,17 @@ public final class ClusterMachine {
 
     /** Handles a broker event, which may also come before the first election. Returns false for other events. */
     private boolean onBrokerEvent(ClusterDraft draft, ClusterEvent event) {
-        if (event instanceof ClusterEvent.BrokersChanged changed) {
-            brokers.onBrokersChanged(draft, changed.registrations());
-        } else if (event instanceof ClusterEvent.IdentifyAnswered answer) {
-            brokers.onIdentified(draft, answer);
-        } else if (event instanceof ClusterEvent.GraceElapsed elapsed) {
-            brokers.onGraceElapsed(draft, elapsed);
-        } else if (event instanceof ClusterEvent.BrokersImpaired impaired) {
-            brokers.onImpairments(draft, impaired);
-        } else if (event instanceof ClusterEvent.StoresReported reported) {
-            StoreHandOver.onReports(draft, reported);
-        } else if (event instanceof ClusterEvent.BrokerStorageFailed failed) {
-            brokers.onStorageFailed(draft, failed);
-        } else if (event instanceof ClusterEvent.BrokerDied died) {
-            brokers.onDied(draft, died);
-        } else {
-            return false;
+        switch (event) {
+            case ClusterEvent.BrokersChanged changed -> brokers.onBrokersChanged(draft, changed.registrations());
+            case ClusterEvent.IdentifyAnswered answer -> brokers.onIdentified(draft, answer);
+            case ClusterEvent.GraceElapsed elapsed -> brokers.onGraceElapsed(draft, elapsed);
+            case ClusterEvent.BrokersImpaired impaired -> brokers.onImpairments(draft, impaired);
+            case ClusterEvent.StoresReported reported -> StoreHandOver.onReports(draft, reported);
+            case ClusterEvent.BrokerStorageFailed failed -> brokers.onStorageFailed(draft, failed);
+            case ClusterEvent.BrokerDied died -> brokers.onDied(draft, died);
+            default -> {
+                return false;
+            }
         }
         return true;
     }

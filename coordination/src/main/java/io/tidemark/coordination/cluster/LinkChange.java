@@ -50,7 +50,7 @@ final class LinkChange {
         if (!mirrors.isEmpty()) {
             return new Answer.Refused(
                     ErrorCode.POLICY_VIOLATION,
-                    "link " + name + " still has mirrors (" + mirrors.get(0)
+                    "link " + name + " still has mirrors (" + mirrors.getFirst()
                             + (mirrors.size() == 1 ? "" : " and " + (mirrors.size() - 1) + " more")
                             + "): promote them, fail over, or delete them first");
         }

@@ -122,7 +122,7 @@ final class Placement {
                 .min(Comparator.comparing((Member member) -> !view.isElectable(member))
                         .thenComparing(member -> !view.isValid(member))
                         .thenComparing(member -> member.brokerId() != partition.leader())
-                        .thenComparing(member -> partition.replicas().indexOf(member.brokerId())))
+                        .thenComparingInt(member -> partition.replicas().indexOf(member.brokerId())))
                 .orElseThrow();
     }
 

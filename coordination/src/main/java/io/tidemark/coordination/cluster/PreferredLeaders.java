@@ -75,7 +75,7 @@ final class PreferredLeaders {
     static void elect(ClusterDraft draft, IntPredicate brokers) {
         BrokerView view = draft.view();
         draft.forEachPartition(partition -> {
-            int preferred = partition.replicas().get(0);
+            int preferred = partition.replicas().getFirst();
             if (brokers.test(preferred)
                     && partition.hasLeader()
                     && !partition.movement().isUnderWay()

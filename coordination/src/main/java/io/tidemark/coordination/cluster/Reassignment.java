@@ -97,7 +97,7 @@ public record Reassignment(
                 chunks.add(new ArrayList<>());
                 room = CHUNK_BYTES;
             }
-            chunks.get(chunks.size() - 1).add(move);
+            chunks.getLast().add(move);
             room -= bytes;
         }
         return chunks;

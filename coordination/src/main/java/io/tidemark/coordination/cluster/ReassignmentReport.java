@@ -101,7 +101,7 @@ public final class ReassignmentReport {
             case COMPLETE -> {
                 int leader = Objects.requireNonNull(draft.partition(move.partition()))
                         .leader();
-                yield new Move(move, leader == move.to().get(0) ? Step.IN_SYNC : Step.SWITCHING_LEADER, "");
+                yield new Move(move, leader == move.to().getFirst() ? Step.IN_SYNC : Step.SWITCHING_LEADER, "");
             }
             case AWAIT_DELETION -> new Move(move, Step.DELETING_OLD, "");
             case END_DONE -> new Move(move, Step.DONE, "");

@@ -56,7 +56,7 @@ final class RequestedElections {
     }
 
     private static ElectionResult preferred(BrokerView view, PartitionState partition) {
-        int preferred = partition.replicas().get(0);
+        int preferred = partition.replicas().getFirst();
         if (partition.leader() == preferred) {
             return unchanged(partition, Outcome.NOT_NEEDED, "");
         }

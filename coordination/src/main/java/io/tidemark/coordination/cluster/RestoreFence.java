@@ -89,7 +89,7 @@ public final class RestoreFence {
 
     /** Whether the partition waits for a {@link RestoreElection}. */
     public static boolean isFenced(PartitionState partition) {
-        return !partition.hasLeader() && partition.isr().get(0).incarnation() == NO_INCARNATION;
+        return !partition.hasLeader() && partition.isr().getFirst().incarnation() == NO_INCARNATION;
     }
 
     private static void fence(ClusterDraft draft, ClusterMark reported, int clockFloor) {

@@ -68,7 +68,7 @@ final class TierChange {
             Member member = partition.isr().stream()
                     .filter(each -> each.brokerId() == partition.leader())
                     .findFirst()
-                    .orElse(partition.isr().get(0));
+                    .orElse(partition.isr().getFirst());
             alone = draft.changes().members(partition, List.of(member));
         }
         return afterLoss(RestoreFence.raised(alone, epochFloor).withTier(continuing(partition.tier(), generation, -1)));

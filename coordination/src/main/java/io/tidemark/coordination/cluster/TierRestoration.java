@@ -247,11 +247,11 @@ final class TierRestoration {
             PartitionState state = new PartitionState(
                     topic.id(),
                     new TopicPartition(topic.name(), number),
-                    replicas.get(0),
+                    replicas.getFirst(),
                     start.leaderEpoch(),
                     0,
                     replicas,
-                    List.of(view.entry(replicas.get(0))),
+                    List.of(view.entry(replicas.getFirst())),
                     List.of(),
                     rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                     draft.controllerEpoch(),

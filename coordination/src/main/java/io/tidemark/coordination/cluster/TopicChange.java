@@ -227,8 +227,9 @@ final class TopicChange {
 
         List<List<Integer>> given = spec.assignment();
         int partitions = given.isEmpty() ? defaults.partitions() : given.size();
-        int factor =
-                given.isEmpty() ? defaults.replicationFactor() : given.get(0).size();
+        int factor = given.isEmpty()
+                ? defaults.replicationFactor()
+                : given.getFirst().size();
         return new TopicSpec(
                 spec.name(),
                 spec.partitions() == 0 ? partitions : spec.partitions(),
@@ -319,7 +320,7 @@ final class TopicChange {
         return new PartitionState(
                 topic.id(),
                 new TopicPartition(topic.name(), number),
-                replicas.get(0),
+                replicas.getFirst(),
                 leaderEpoch,
                 0,
                 replicas,

@@ -117,7 +117,7 @@ final class BrokerWatch<T> {
             done(values);
             return;
         }
-        int last = ids.get(ids.size() - 1);
+        int last = ids.getLast();
         for (int id : ids) {
             session.get(parent + "/" + id, ZkWatch.NONE, answer -> {
                 take(id, answer, values);

@@ -37,33 +37,28 @@ final class CommandRunner {
     }
 
     void run(Command command) {
-        if (command instanceof Command.PushChanges push) {
-            term.pushes().changes(push.partitions(), push.deletedTopics());
-        } else if (command instanceof Command.PushFull push) {
-            BrokerRegistration broker = term.committed().reachable().get(push.brokerId());
-            if (broker != null) {
-                term.pushes().full(broker);
+        switch (command) {
+            case Command.PushChanges push -> term.pushes().changes(push.partitions(), push.deletedTopics());
+            case Command.PushFull push -> {
+                BrokerRegistration broker = term.committed().reachable().get(push.brokerId());
+                if (broker != null) {
+                    term.pushes().full(broker);
+                }
             }
-        } else if (command instanceof Command.Identify identify) {
-            identify(identify.at());
-        } else if (command instanceof Command.DescribeLogEnds describe) {
-            describe(describe);
-        } else if (command instanceof Command.StartTimer timer) {
-            term.startTimer(timer);
-        } else if (command instanceof Command.CancelTimer timer) {
-            term.cancelTimer(timer.key());
-        } else if (command instanceof Command.Disconnect disconnect) {
-            term.pushes().end(disconnect.brokerId());
-            ports.commands().disconnect(disconnect.brokerId());
-        } else if (command instanceof Command.Deregister broker) {
-            // If the connection is lost the term ends, and the next one finds the node again.
-            ports.session().delete(ZkPaths.broker(broker.brokerId()), ZkSession.ANY_VERSION, deleted -> {});
-        } else if (command instanceof Command.Resign) {
-            term.resign();
-        } else if (command instanceof Command.Reply reply) {
-            term.reply(reply.token(), reply.answer());
-        } else {
-            throw new IllegalStateException("unsupported command " + command);
+            case Command.Identify identify -> identify(identify.at());
+            case Command.DescribeLogEnds describe -> describe(describe);
+            case Command.StartTimer timer -> term.startTimer(timer);
+            case Command.CancelTimer timer -> term.cancelTimer(timer.key());
+            case Command.Disconnect disconnect -> {
+                term.pushes().end(disconnect.brokerId());
+                ports.commands().disconnect(disconnect.brokerId());
+            }
+            case Command.Deregister broker ->
+                // If the connection is lost the term ends, and the next one finds the node again.
+                ports.session().delete(ZkPaths.broker(broker.brokerId()), ZkSession.ANY_VERSION, deleted -> {});
+            case Command.Resign _ -> term.resign();
+            case Command.Reply reply -> term.reply(reply.token(), reply.answer());
+            default -> throw new IllegalStateException("unsupported command " + command);
         }
     }
 

@@ -393,15 +393,13 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void noticed(Notice notice) {
-        if (notice.kind() == Notice.Kind.UNREADABLE_NODE) {
-            LOG.error("{}: {}", notice.kind(), notice.text());
-        } else if (notice.kind() == Notice.Kind.RECOVERY_ELECTION || notice.kind() == Notice.Kind.UNCLEAN_ELECTION) {
-            LOG.warn("{}: {}", notice.kind(), notice.text());
-        } else if (notice.kind() == Notice.Kind.CAPACITY_REACHED) {
-            // Debug level: clients can cause these at any rate, and get the same text in their response.
-            LOG.debug("{}: {}", notice.kind(), notice.text());
-        } else {
-            LOG.info("{}: {}", notice.kind(), notice.text());
+        switch (notice.kind()) {
+            case UNREADABLE_NODE -> LOG.error("{}: {}", notice.kind(), notice.text());
+            case RECOVERY_ELECTION, UNCLEAN_ELECTION -> LOG.warn("{}: {}", notice.kind(), notice.text());
+            case CAPACITY_REACHED ->
+                // Debug level: clients can cause these at any rate, and get the same text in their response.
+                LOG.debug("{}: {}", notice.kind(), notice.text());
+            default -> LOG.info("{}: {}", notice.kind(), notice.text());
         }
         listener.noticed(notice);
     }

@@ -60,6 +60,6 @@ final class ControllerWarmup {
     private static void encode(Decision decision) {
         WriteEncoder encoder = new WriteEncoder(path -> ZkCodec.NOTHING_CARRIED);
         decision.writes().forEach(encoder::encode);
-        var unused = ClusterUpdates.full(decision.next(), -1);
+        var _ = ClusterUpdates.full(decision.next(), -1);
     }
 }

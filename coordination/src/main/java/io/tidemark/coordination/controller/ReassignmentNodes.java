@@ -37,7 +37,7 @@ final class ReassignmentNodes {
                     ZkCodec.encodeMoves(chunks.get(chunk)),
                     CreateMode.PERSISTENT));
         }
-        return operations;
+        return List.copyOf(operations);
     }
 
     /** The operations of one multi. */

@@ -49,7 +49,7 @@ final class SlowBrokers {
         rounds++;
         if (!wanted.equals(threshold)) {
             threshold = wanted;
-            var unused = timings.take(threshold);
+            var _ = timings.take(threshold);
             windows.clear();
             rounds = 0;
         } else if (round.multipliedBy(rounds).compareTo(period()) >= 0) {
@@ -96,9 +96,9 @@ final class SlowBrokers {
             return;
         }
         if (latest.isEmpty()) {
-            LOG.info("broker {} no longer counts as slow", published.get(0).brokerId());
+            LOG.info("broker {} no longer counts as slow", published.getFirst().brokerId());
         } else {
-            Verdict slow = latest.get(0);
+            Verdict slow = latest.getFirst();
             LOG.warn("broker {} is slow: {}{}", slow.brokerId(), slow.reason(), slow.demoted() ? "" : " (advice only)");
         }
         published = latest;

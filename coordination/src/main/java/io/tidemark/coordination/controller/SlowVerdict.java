@@ -112,7 +112,7 @@ final class SlowVerdict {
         reports.forEach((reporter, report) -> report.slow().forEach((id, nonce) -> {
             BrokerRegistration broker = brokers.get(id);
             if (broker != null && broker.processNonce() == nonce && brokers.containsKey(reporter)) {
-                found.computeIfAbsent(id, unused -> new ArrayList<>()).add(reporter);
+                found.computeIfAbsent(id, _ -> new ArrayList<>()).add(reporter);
             }
         }));
         found.values().removeIf(reporters -> reporters.size() < MIN_REPORTERS);

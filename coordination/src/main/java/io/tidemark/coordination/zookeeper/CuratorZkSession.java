@@ -241,6 +241,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The handle identifies the session.
     public void changed(ZooKeeper handle, KeeperState keeperState, long id) {
         loop.execute(() -> {
             if (!closed && handle == current) {
@@ -294,6 +295,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
         ZkChroot.ensure(handle, settings.chroot(), acl, code -> loop.execute(() -> onChroot(handle, id, code)));
     }
 
+    @SuppressWarnings("ReferenceEquality") // The handle identifies the session.
     private void onChroot(ZooKeeper handle, long id, Kind outcome) {
         // After a loss the next connection tries again; other failures show in the operations that follow.
         if (outcome != Kind.CONNECTION_LOST && outcome != Kind.SESSION_EXPIRED && handle == current && !closed) {
@@ -382,6 +384,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the constant stands for no watch.
     private @Nullable Watcher watcher(String path, ZkWatch watch) {
         if (watch == ZkWatch.NONE) {
             return null;

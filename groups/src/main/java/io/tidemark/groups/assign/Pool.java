@@ -29,7 +29,7 @@ final class Pool {
     Pool(List<Targets.Topic> topics, int[] loads) {
         this.topics = topics;
         this.loads = loads;
-        subscribers = topics.get(0).subscribers().stream().toArray();
+        subscribers = topics.getFirst().subscribers().stream().toArray();
         previous = new int[subscribers.length];
         for (Targets.Topic topic : topics) {
             for (int owner : topic.owners()) {

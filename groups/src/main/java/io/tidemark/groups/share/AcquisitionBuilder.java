@@ -38,11 +38,11 @@ final class AcquisitionBuilder {
     Acquired add(int batch, long first, long offered, int deliveries) {
         long count = Math.min(offered, wanted());
         missing -= count;
-        if (batches.isEmpty() || batches.get(batches.size() - 1) != batch) {
+        if (batches.isEmpty() || batches.getLast() != batch) {
             batches.add(batch);
         }
         Acquired range = new Acquired(first, first + count - 1, deliveries);
-        Acquired previous = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+        Acquired previous = ranges.isEmpty() ? null : ranges.getLast();
         if (previous != null && previous.last() + 1 == first && previous.deliveries() == deliveries) {
             ranges.set(ranges.size() - 1, new Acquired(previous.first(), range.last(), deliveries));
         } else {

@@ -34,7 +34,7 @@ public final class ShareEpochs {
         List<EpochStart> epochs = below(state.epochs(), next);
         // Even an epoch that begins above the log's end tells where the log began to differ.
         for (List<EpochStart> open = state.epochs(); !open.isEmpty(); open = epochs) {
-            EpochStart last = open.get(open.size() - 1);
+            EpochStart last = open.getLast();
             End end = endOf.apply(last.epoch()).orElse(new End(last.epoch(), logEnd));
             boolean agrees = end.epoch() >= last.epoch();
             next = Math.min(next, agrees ? end.offset() : Math.min(end.offset(), last.offset()));
@@ -49,7 +49,7 @@ public final class ShareEpochs {
 
     /** The history after the queue has read on from {@code offset}, in a batch of that epoch. */
     static List<EpochStart> after(List<EpochStart> epochs, int epoch, long offset) {
-        if (epoch <= (epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1).epoch())) {
+        if (epoch <= (epochs.isEmpty() ? -1 : epochs.getLast().epoch())) {
             return epochs;
         }
         List<EpochStart> longer = new ArrayList<>(epochs.subList(Math.max(0, epochs.size() + 1 - KEPT), epochs.size()));

@@ -71,7 +71,7 @@ final class Evictor {
         if (round.ended.isDone() || !isHigh(0)) {
             return true;
         }
-        var unused = round.ended.thenRun(() -> caller.execute(resume));
+        var _ = round.ended.thenRun(() -> caller.execute(resume));
         return false;
     }
 

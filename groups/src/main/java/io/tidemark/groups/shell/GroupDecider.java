@@ -94,7 +94,7 @@ record GroupDecider(
         }
         for (Reply reply : decision.replies()) {
             Await await = needsLeadership(event, reply) ? Await.LEADERSHIP : awaited(reply);
-            String group = reply.groups().isEmpty() ? "" : reply.groups().get(0);
+            String group = reply.groups().isEmpty() ? "" : reply.groups().getFirst();
             if (event instanceof GroupEvent.CommitInTransaction) {
                 writer.respondPatiently(reply.token(), reply.response(), entries(reply.response()), await, group);
             } else {
@@ -125,7 +125,7 @@ record GroupDecider(
                 .filter(record -> record.value() instanceof Offset offset && !offset.isCopied())
                 .count();
         if (offsets > 0) {
-            writer.afterCommit(entries.get(0).owner(), () -> metrics.committed(offsets));
+            writer.afterCommit(entries.getFirst().owner(), () -> metrics.committed(offsets));
         }
     }
 
@@ -142,7 +142,7 @@ record GroupDecider(
         if (offsets > 0 || isGroupGone) {
             expiries.expired(
                     "group",
-                    deleted.get(0).group(),
+                    deleted.getFirst().group(),
                     offsets + " offsets expired" + (isGroupGone ? "; the group is empty and was deleted" : ""),
                     now.monotonicMs());
         }
@@ -164,24 +164,21 @@ record GroupDecider(
 
     /** Only the responses that can be much larger than their requests. */
     private static int entries(Response response) {
-        if (response instanceof Fetched fetched) {
-            return fetched.offsets().size();
-        } else if (response instanceof ShareResponse.Claimed claimed) {
-            return claimed.state().runs().size();
-        } else if (response instanceof ShareResponse.States read) {
-            return read.states().values().stream()
-                    .mapToInt(state -> 2 + state.runs().size())
-                    .sum();
-        } else if (response instanceof ShareResponse.ShareDescription group) {
-            return group.members().size();
-        } else if (response instanceof Listed listed) {
-            return listed.groups().size();
-        } else if (response instanceof Assigned assigned && assigned.assignment() != null) {
-            return assigned.assignment().size();
-        } else if (response instanceof ClassicDescription group) {
-            return group.members().size();
-        }
-        return response instanceof ConsumerDescription group ? group.members().size() : 0;
+        return switch (response) {
+            case Fetched fetched -> fetched.offsets().size();
+            case ShareResponse.Claimed claimed -> claimed.state().runs().size();
+            case ShareResponse.States read ->
+                read.states().values().stream()
+                        .mapToInt(state -> 2 + state.runs().size())
+                        .sum();
+            case ShareResponse.ShareDescription group -> group.members().size();
+            case Listed listed -> listed.groups().size();
+            case Assigned assigned
+            when assigned.assignment() != null -> assigned.assignment().size();
+            case ClassicDescription group -> group.members().size();
+            case ConsumerDescription group -> group.members().size();
+            default -> 0;
+        };
     }
 
     /** A heartbeat that only renews a session adds little to the backlog, and refusing it would evict a healthy member. Saves are paced. */

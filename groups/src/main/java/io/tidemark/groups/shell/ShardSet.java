@@ -184,7 +184,7 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
             Consumer<List<T>> callback) {
         long token = newToken();
         AtomicReference<List<T>> found = new AtomicReference<>(List.of());
-        if (context.admit(token, unused -> callback.accept(Objects.requireNonNull(found.get())))) {
+        if (context.admit(token, _ -> callback.accept(Objects.requireNonNull(found.get())))) {
             collect(asked, read, results -> {
                 found.set(results);
                 context.respond(token, context.notCoordinator);
@@ -198,7 +198,7 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
             Function<ShardWorker<D, E, R>, Stream<T>> read,
             Consumer<List<T>> callback) {
         List<CompletableFuture<List<T>>> parts =
-                asked.stream().map(unused -> new CompletableFuture<List<T>>()).toList();
+                asked.stream().map(_ -> new CompletableFuture<List<T>>()).toList();
         whenAll(parts, all -> callback.accept(all.stream().flatMap(List::stream).toList()));
         for (int i = 0; i < asked.size(); i++) {
             ShardWorker<D, E, R> worker = asked.get(i);
@@ -208,7 +208,7 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
     }
 
     private static <T> void whenAll(List<CompletableFuture<T>> parts, Consumer<List<T>> callback) {
-        var unused = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> callback.accept(
                         parts.stream().map(CompletableFuture::join).toList()));
     }

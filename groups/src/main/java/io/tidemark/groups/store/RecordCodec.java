@@ -148,20 +148,16 @@ public final class RecordCodec {
     }
 
     private static RecordKey.Kind kindOf(Value value) {
-        if (value instanceof GroupRecord.PendingOffset) {
-            return RecordKey.Kind.PENDING_OFFSET;
-        } else if (value instanceof GroupRecord.EndedTransaction) {
-            return RecordKey.Kind.ENDED_TRANSACTION;
-        } else if (value instanceof GroupRecord.TopicList) {
-            return RecordKey.Kind.TOPIC_LIST;
-        } else if (value instanceof GroupRecord.Moved) {
-            return RecordKey.Kind.MOVED;
-        } else if (value instanceof ShareRecords.Progress) {
-            return RecordKey.Kind.SHARE_STATE;
-        } else if (value instanceof ShareRecords.Base) {
-            return RecordKey.Kind.SHARE_BASE;
-        }
-        return value instanceof Head ? RecordKey.Kind.HEAD : RecordKey.Kind.MEMBER;
+        return switch (value) {
+            case GroupRecord.PendingOffset _ -> RecordKey.Kind.PENDING_OFFSET;
+            case GroupRecord.EndedTransaction _ -> RecordKey.Kind.ENDED_TRANSACTION;
+            case GroupRecord.TopicList _ -> RecordKey.Kind.TOPIC_LIST;
+            case GroupRecord.Moved _ -> RecordKey.Kind.MOVED;
+            case ShareRecords.Progress _ -> RecordKey.Kind.SHARE_STATE;
+            case ShareRecords.Base _ -> RecordKey.Kind.SHARE_BASE;
+            case Head _ -> RecordKey.Kind.HEAD;
+            default -> RecordKey.Kind.MEMBER;
+        };
     }
 
     private static Offset decodeOffset(ByteBuffer in) {

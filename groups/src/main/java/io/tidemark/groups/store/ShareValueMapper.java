@@ -26,25 +26,27 @@ final class ShareValueMapper {
     private ShareValueMapper() {}
 
     static void encode(ShareValue value, GroupValue.Builder stored) {
-        if (value instanceof ShareHead head) {
-            stored.setShareHead(StoredShareHead.newBuilder()
-                    .setEpoch(head.epoch())
-                    .setTopicsHash(head.topicsHash())
-                    .setChosen(ShareMapper.toWire(head.chosen()))
-                    .setNativeFirst(head.isNativeFirst())
-                    .setEmptySinceMs(head.emptySinceMs()));
-        } else if (value instanceof ShareMember member) {
-            StoredShareMember.Builder wire = StoredShareMember.newBuilder()
-                    .setClientId(member.client().id())
-                    .setClientHost(member.client().host())
-                    .addAllTopics(member.topics())
-                    .setNativeClient(member.isNative());
-            Optional.ofNullable(member.rackId()).ifPresent(wire::setRackId);
-            stored.setShareMember(wire);
-        } else if (value instanceof Base base) {
-            stored.setShareBase(StoredShareBase.newBuilder().setId(base.id()).setRuns(ShareMapper.toWire(base.runs())));
-        } else {
-            stored.setShareProgress(toStored((Progress) value));
+        switch (value) {
+            case ShareHead head ->
+                stored.setShareHead(StoredShareHead.newBuilder()
+                        .setEpoch(head.epoch())
+                        .setTopicsHash(head.topicsHash())
+                        .setChosen(ShareMapper.toWire(head.chosen()))
+                        .setNativeFirst(head.isNativeFirst())
+                        .setEmptySinceMs(head.emptySinceMs()));
+            case ShareMember member -> {
+                StoredShareMember.Builder wire = StoredShareMember.newBuilder()
+                        .setClientId(member.client().id())
+                        .setClientHost(member.client().host())
+                        .addAllTopics(member.topics())
+                        .setNativeClient(member.isNative());
+                Optional.ofNullable(member.rackId()).ifPresent(wire::setRackId);
+                stored.setShareMember(wire);
+            }
+            case Base base ->
+                stored.setShareBase(
+                        StoredShareBase.newBuilder().setId(base.id()).setRuns(ShareMapper.toWire(base.runs())));
+            case Progress progress -> stored.setShareProgress(toStored(progress));
         }
     }
 
@@ -106,7 +108,7 @@ final class ShareValueMapper {
     /** Malformed runs must show during the load, where they stop only their own group. */
     private static PackedRuns checked(StoredShareRuns stored) {
         PackedRuns runs = ShareMapper.fromWire(stored);
-        var unused = runs.unpack();
+        var _ = runs.unpack();
         return runs;
     }
 }

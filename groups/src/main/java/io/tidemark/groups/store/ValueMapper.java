@@ -47,34 +47,29 @@ final class ValueMapper {
 
     static byte[] encode(Value value) {
         GroupValue.Builder stored = GroupValue.newBuilder();
-        if (value instanceof ClassicHead head) {
-            stored.setClassicHead(StoredClassicHead.newBuilder()
-                    .setGeneration(head.epoch())
-                    .setProtocolType(head.protocolType())
-                    .setProtocol(head.protocol())
-                    .setLeader(head.leader())
-                    .setEmptySinceMs(head.emptySinceMs()));
-        } else if (value instanceof ConsumerHead head) {
-            stored.setConsumerHead(StoredConsumerHead.newBuilder()
-                    .setEpoch(head.epoch())
-                    .setTargetEpoch(head.targetEpoch())
-                    .setAssignor(head.assignor())
-                    .setTopicsHash(head.topicsHash())
-                    .setEmptySinceMs(head.emptySinceMs()));
-        } else if (value instanceof ShareValue share) {
-            ShareValueMapper.encode(share, stored);
-        } else if (value instanceof PendingOffset pending) {
-            stored.setPendingOffset(toStored(pending));
-        } else if (value instanceof EndedTransaction ended) {
-            stored.setEndedTransactionNumber(ended.number());
-        } else if (value instanceof Moved moved) {
-            stored.setMovedWithOffsets(moved.hadOffsets());
-        } else if (value instanceof TopicList list) {
-            stored.setTopicList(StoredTopicList.newBuilder().addAllTopics(list.names()));
-        } else if (value instanceof ClassicMember member) {
-            stored.setClassicMember(toStored(member));
-        } else {
-            stored.setConsumerMember(toStored((ConsumerMember) value));
+        switch (value) {
+            case ClassicHead head ->
+                stored.setClassicHead(StoredClassicHead.newBuilder()
+                        .setGeneration(head.epoch())
+                        .setProtocolType(head.protocolType())
+                        .setProtocol(head.protocol())
+                        .setLeader(head.leader())
+                        .setEmptySinceMs(head.emptySinceMs()));
+            case ConsumerHead head ->
+                stored.setConsumerHead(StoredConsumerHead.newBuilder()
+                        .setEpoch(head.epoch())
+                        .setTargetEpoch(head.targetEpoch())
+                        .setAssignor(head.assignor())
+                        .setTopicsHash(head.topicsHash())
+                        .setEmptySinceMs(head.emptySinceMs()));
+            case ShareValue share -> ShareValueMapper.encode(share, stored);
+            case PendingOffset pending -> stored.setPendingOffset(toStored(pending));
+            case EndedTransaction ended -> stored.setEndedTransactionNumber(ended.number());
+            case Moved moved -> stored.setMovedWithOffsets(moved.hadOffsets());
+            case TopicList list ->
+                stored.setTopicList(StoredTopicList.newBuilder().addAllTopics(list.names()));
+            case ClassicMember member -> stored.setClassicMember(toStored(member));
+            default -> stored.setConsumerMember(toStored((ConsumerMember) value));
         }
         return stored.build().toByteArray();
     }

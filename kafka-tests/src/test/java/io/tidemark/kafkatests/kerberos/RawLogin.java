@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.sasl.Sasl;
@@ -62,7 +61,7 @@ final class RawLogin implements AutoCloseable {
     }
 
     static byte[] firstToken(SaslClient client, Subject subject) throws PrivilegedActionException {
-        return Subject.doAs(subject, (PrivilegedExceptionAction<byte[]>) () -> client.evaluateChallenge(new byte[0]));
+        return Subject.callAs(subject, () -> client.evaluateChallenge(new byte[0]));
     }
 
     byte[] send(byte[] token) throws IOException {

@@ -33,7 +33,7 @@ public final class ClientCodec<Q, R> {
         body.endStruct(); // The header's tagged fields.
         List<ByteBuffer> pieces = new ArrayList<>(header.finish());
         pieces.addAll(body.struct(request, writer).finish());
-        pieces.get(0).putInt(0, header.size() + body.size() - Integer.BYTES);
+        pieces.getFirst().putInt(0, header.size() + body.size() - Integer.BYTES);
         return pieces;
     }
 

@@ -81,7 +81,7 @@ public record Codec<Q, R>(
             out.endStruct();
         }
         List<ByteBuffer> pieces = out.struct(response, writer).finish();
-        pieces.get(0).putInt(0, out.size() - Integer.BYTES);
+        pieces.getFirst().putInt(0, out.size() - Integer.BYTES);
         return pieces;
     }
 

@@ -147,7 +147,7 @@ public final class WireWriter {
         if (values.size() != 1) {
             throw new IllegalArgumentException("version " + version + " takes one element, not " + values.size());
         }
-        return values.get(0);
+        return values.getFirst();
     }
 
     /** Writes a structure: its fields, then its tagged fields. */

@@ -52,8 +52,8 @@ record AccountCheck(Inspection inspection) {
                         throw new SourceException(
                                 SourceException.Kind.MALFORMED, "the source has not sent its broker's settings");
                     }
-                    Inspection.require(response.results().get(0).errorCode(), "DESCRIBE_CONFIGS");
-                    judgeLogins(response.results().get(0).configs());
+                    Inspection.require(response.results().getFirst().errorCode(), "DESCRIBE_CONFIGS");
+                    judgeLogins(response.results().getFirst().configs());
                 });
     }
 

@@ -34,7 +34,7 @@ final class Findings {
     }
 
     void add(Verdict verdict, Area area, String message) {
-        var unused = subjects(verdict, area, message);
+        var _ = subjects(verdict, area, message);
     }
 
     void add(Verdict verdict, Area area, String message, String subject) {

@@ -138,7 +138,7 @@ final class LogSample {
         if (bySize.isEmpty()) {
             return CompletableFuture.allOf();
         }
-        int broker = leader(bySize.get(0));
+        int broker = leader(bySize.getFirst());
         Map<TopicPartition, Log> read = new LinkedHashMap<>();
         bySize.stream()
                 .filter(name -> leader(name) == broker)

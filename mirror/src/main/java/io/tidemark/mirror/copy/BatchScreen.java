@@ -97,7 +97,7 @@ final class BatchScreen {
 
     static ByteBuffer joined(List<ByteBuffer> pieces) {
         if (pieces.size() == 1) {
-            return pieces.get(0);
+            return pieces.getFirst();
         }
         ByteBuffer all = ByteBuffer.allocate(
                 pieces.stream().mapToInt(ByteBuffer::remaining).sum());

@@ -135,7 +135,7 @@ final class FetchSession {
                 (number, entry) -> new FetchMessages.Partition(
                         number, entry.currentEpoch(), entry.offset(), -1, -1, entry.maxBytes()),
                 (name, partitions) -> new FetchMessages.Topic(
-                        name, idOf(entries, name, partitions.get(0).partition()), partitions));
+                        name, idOf(entries, name, partitions.getFirst().partition()), partitions));
     }
 
     private static List<FetchMessages.ForgottenTopic> forgotten(Map<TopicPartition, Entry> entries) {
@@ -143,7 +143,7 @@ final class FetchSession {
                 entries,
                 (number, entry) -> number,
                 (name, numbers) ->
-                        new FetchMessages.ForgottenTopic(name, idOf(entries, name, numbers.get(0)), numbers));
+                        new FetchMessages.ForgottenTopic(name, idOf(entries, name, numbers.getFirst()), numbers));
     }
 
     private static UUID idOf(Map<TopicPartition, Entry> entries, String topic, int partition) {

@@ -179,7 +179,7 @@ public final class EndsQuery {
                             partition,
                             ends(
                                     epoch,
-                                    responses.get(0).getOrDefault(partition, new Found(KafkaError.NONE, -1, -1)),
+                                    responses.getFirst().getOrDefault(partition, new Found(KafkaError.NONE, -1, -1)),
                                     responses.stream()
                                             .skip(1)
                                             .map(each -> Objects.requireNonNull(each.get(partition)))

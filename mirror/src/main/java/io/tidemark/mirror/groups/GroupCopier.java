@@ -38,7 +38,7 @@ public final class GroupCopier implements AutoCloseable {
     /** The links may have changed. */
     public void onLinks() {
         if (!environment.local().links().isEmpty()) {
-            var unused = loop();
+            var _ = loop();
         }
     }
 

@@ -71,7 +71,7 @@ final class OrderedMove {
         } else if (order.isForced()) {
             force(plan, Optional.empty());
         } else {
-            var unused = move.onSighting(sighting, link.nowNs());
+            var _ = move.onSighting(sighting, link.nowNs());
             attemptLater();
         }
     }

@@ -216,7 +216,8 @@ record SourceGroups(SourceCluster source) {
                         groups,
                         response.groups(),
                         // Old versions do not name the only group.
-                        result -> result.groupId().isEmpty() && groups.size() == 1 ? groups.get(0) : result.groupId(),
+                        result ->
+                                result.groupId().isEmpty() && groups.size() == 1 ? groups.getFirst() : result.groupId(),
                         SourceOffsets::of));
     }
 
@@ -234,7 +235,7 @@ record SourceGroups(SourceCluster source) {
         if (results.size() != 1) {
             throw malformed();
         }
-        return results.get(0);
+        return results.getFirst();
     }
 
     private static SourceException malformed() {

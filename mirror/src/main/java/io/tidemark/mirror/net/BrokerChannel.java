@@ -97,7 +97,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
         means.io().addShutdownHook(onShutdown);
         settings.tls().ifPresent(tls -> {
             SslHandler handler = tls.newHandler(PooledByteBufAllocator.DEFAULT, server.host(), server.port());
-            var unused = handler.handshakeFuture().addListener(done -> failIf(done.cause()));
+            var _ = handler.handshakeFuture().addListener(done -> failIf(done.cause()));
             channel.pipeline().addLast(handler);
         });
         channel.pipeline().addLast(frames);
@@ -113,7 +113,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
                 .disableResolver()
                 .handler(this)
                 .connect(new InetSocketAddress(address, server.port()));
-        var unused = connected.addListener(done -> {
+        var _ = connected.addListener(done -> {
             if (!done.isSuccess()) {
                 fail(Kind.UNREACHABLE, "cannot connect: " + Failures.reason(done.cause()));
             }
@@ -122,7 +122,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        var unused = Versions.negotiate(this)
+        var _ = Versions.negotiate(this)
                 .thenAccept(found -> {
                     versions = found;
                     logIn();
@@ -132,7 +132,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
 
     private void logIn() {
         session = Session.LOGGING_IN;
-        var unused = settings.login()
+        var _ = settings.login()
                 .map(login -> login.run(this, means))
                 .orElseGet(() -> CompletableFuture.completedFuture(0L))
                 .thenAccept(this::onLoggedIn)
@@ -168,7 +168,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
             // A login is small, and a source that drags it out must not keep the connect open.
             ScheduledFuture<?> timer =
                     means.io().schedule(() -> timeOut(call), call.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            var unused = call.response().whenComplete((response, thrown) -> timer.cancel(false));
+            var _ = call.response().whenComplete((response, thrown) -> timer.cancel(false));
             send(call);
         }
         return call.response();
@@ -225,7 +225,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
             long periodNs = Math.max(1, call.timeout().toNanos() / CHECKS);
             ScheduledFuture<?> timer =
                     means.io().scheduleWithFixedDelay(this::check, periodNs, periodNs, TimeUnit.NANOSECONDS);
-            var unused = call.response().whenComplete((response, thrown) -> timer.cancel(false));
+            var _ = call.response().whenComplete((response, thrown) -> timer.cancel(false));
         }
 
         private void check() {
@@ -263,7 +263,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
         }
         correlationId++;
         inFlight.add(call);
-        var unused = channel.writeAndFlush(frame).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        var _ = channel.writeAndFlush(frame).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
     private int maxFrameBytes() {
@@ -355,7 +355,7 @@ final class BrokerChannel extends ChannelInboundHandlerAdapter {
         }
         frames.stop();
         if (channel.isRegistered()) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
         opened.completeExceptionally(cause);
         inFlight.addAll(waiting);

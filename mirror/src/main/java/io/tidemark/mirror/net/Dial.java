@@ -55,7 +55,7 @@ final class Dial {
         try {
             ScheduledFuture<?> timer = means.io().schedule(this::timeOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             // A loop that shuts down cancels its timers.
-            var unused = timer.addListener(ended -> result.completeExceptionally(Failures.closed()));
+            var _ = timer.addListener(ended -> result.completeExceptionally(Failures.closed()));
             var unusedToo = result.whenComplete((channel, failure) -> timer.cancel(false));
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(Failures.closed());
@@ -138,7 +138,7 @@ final class Dial {
     }
 
     private <T> void then(CompletableFuture<T> step, Consumer<T> onValue, Consumer<SourceException> onFailure) {
-        var unused = step.handleAsync(
+        var _ = step.handleAsync(
                         (value, thrown) -> {
                             if (thrown == null) {
                                 onValue.accept(value);

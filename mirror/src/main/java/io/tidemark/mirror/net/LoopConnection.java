@@ -39,7 +39,7 @@ final class LoopConnection implements SourceConnection {
         boolean hasRecords = api.equals(FetchMessages.API);
         Call<Q, R> call = new Call<>(api, version, request, timeout, hasRecords ? this::hold : Frame::release);
         CompletableFuture<R> result = new CompletableFuture<>();
-        var unused = call.response()
+        var _ = call.response()
                 .whenComplete((response, failure) -> loop.execute(() -> {
                     if (failure != null || isClosed) {
                         result.completeExceptionally(failure == null ? Failures.closed() : failure);

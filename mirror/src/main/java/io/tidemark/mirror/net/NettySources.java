@@ -90,7 +90,7 @@ public final class NettySources implements Sources, AutoCloseable {
                         .start(() -> settings.apply(name), broker))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(new SourceException(Kind.UNREACHABLE, "the link is closed")));
-        var unused = opened.whenComplete((channel, failure) -> loop.execute(() -> {
+        var _ = opened.whenComplete((channel, failure) -> loop.execute(() -> {
             if (failure == null) {
                 connected.complete(new LoopConnection(channel, loop));
             } else {
@@ -120,7 +120,7 @@ public final class NettySources implements Sources, AutoCloseable {
     public synchronized void close() {
         workers.shutdown();
         if (group != null) {
-            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 }

@@ -9,10 +9,10 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.security.PrivilegedAction;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -59,8 +59,8 @@ final class Tickets {
     }
 
     /** Runs the action as the principal. One that times out before its turn is dropped. */
-    <T> CompletableFuture<T> use(PrivilegedAction<T> action) {
-        return thread.run(() -> Subject.doAs(current(), action))
+    <T> CompletableFuture<T> use(Callable<T> action) {
+        return thread.run(() -> Subject.callAs(current(), action))
                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
                         thrown instanceof TimeoutException

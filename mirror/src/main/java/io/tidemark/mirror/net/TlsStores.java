@@ -97,7 +97,7 @@ record TlsStores(SourceFile file) {
             }
             List<X509Certificate> chain = pem.certificates();
             key = privateKey.orElse(key);
-            builder.keyManager(pem(key).key(chain.get(0), file.value(KEY_PASSWORD)), chain);
+            builder.keyManager(pem(key).key(chain.getFirst(), file.value(KEY_PASSWORD)), chain);
         } catch (IOException | GeneralSecurityException e) {
             throw file.invalid(key, "cannot be used: " + e.getMessage());
         }

@@ -118,7 +118,7 @@ public final class SourceCluster {
 
     private static void close(@Nullable CompletableFuture<SourceConnection> connection) {
         if (connection != null) {
-            var unused = connection.thenAccept(SourceConnection::close);
+            var _ = connection.thenAccept(SourceConnection::close);
         }
     }
 

@@ -46,7 +46,7 @@ public final class SourceException extends RuntimeException {
     /** Gives the outcome to one of the two, in a task of the loop, which so reports any other failure and whatever they throw. */
     public static <T> void settle(
             CompletableFuture<T> future, EventLoop loop, Consumer<T> onValue, Consumer<SourceException> onFailure) {
-        var unused = future.whenComplete((value, thrown) -> loop.execute(() -> {
+        var _ = future.whenComplete((value, thrown) -> loop.execute(() -> {
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (thrown == null) {
                 onValue.accept(value);

@@ -179,7 +179,7 @@ public final class MirrorSync implements AutoCloseable {
                 .limit(AclPlan.MAX_CHANGE)
                 .toList();
         isReleasing = true;
-        var unused = environment
+        var _ = environment
                 .acls()
                 .orElseThrow()
                 .change(new AclCopy(link, List.of(), List.of(), acls))

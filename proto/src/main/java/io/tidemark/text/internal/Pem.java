@@ -79,7 +79,8 @@ public final class Pem {
         }
         String algorithm = certificate.getPublicKey().getAlgorithm();
         try {
-            PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(blocks.get(0)));
+            PrivateKey key =
+                    KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(blocks.getFirst()));
             Signature proof = Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
             proof.initSign(key);
             byte[] signature = proof.sign();
@@ -96,9 +97,7 @@ public final class Pem {
     private byte[] decrypt(byte[] block, String password) throws IOException {
         try {
             EncryptedPrivateKeyInfo key = new EncryptedPrivateKeyInfo(block);
-            // Java 17 has the name of a PBES2 scheme only in its parameters.
-            String scheme =
-                    key.getAlgName().startsWith("PBEWith") ? key.getAlgName() : String.valueOf(key.getAlgParameters());
+            String scheme = key.getAlgName();
             Cipher cipher = Cipher.getInstance(scheme);
             cipher.init(
                     Cipher.DECRYPT_MODE,

@@ -7,6 +7,7 @@ import io.tidemark.replication.internal.CompactionNews;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -225,7 +226,7 @@ final class FetchSession {
                 }
             }
         }
-        return unchanged;
+        return Collections.unmodifiableList(unchanged);
     }
 
     /**

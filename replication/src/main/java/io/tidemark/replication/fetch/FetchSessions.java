@@ -133,7 +133,7 @@ public final class FetchSessions {
         List<FetchSession> staying =
                 ofBroker.stream().filter(each -> !ended.contains(each)).toList();
         if (staying.size() >= settings.maxSessionsPerFollower()) {
-            ended.add(staying.get(0));
+            ended.add(staying.getFirst());
         } else if (sessions.size() - ended.size() >= settings.maxSessions()) {
             all.stream().filter(each -> !ended.contains(each)).findFirst().ifPresent(ended::add);
         }

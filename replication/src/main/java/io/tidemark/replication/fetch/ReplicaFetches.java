@@ -130,7 +130,7 @@ final class ReplicaFetches {
         if (mayWait && uncounted.isEmpty() && session.isCaughtUp()) {
             return park(exchange);
         }
-        ReadPath path = uncounted.isEmpty() ? session.route(new ReadRoute(io)).path() : uncounted.get(0).path;
+        ReadPath path = uncounted.isEmpty() ? session.route(new ReadRoute(io)).path() : uncounted.getFirst().path;
         if (path == null) {
             return firstPass(exchange, ReadScope.INLINE);
         }

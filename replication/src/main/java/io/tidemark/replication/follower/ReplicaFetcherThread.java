@@ -500,7 +500,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     private void logPauses() {
         pauses.forEach((reason, names) -> LOG.info(
                 "pausing fetches of {} (and {} more) from broker {}: {}",
-                names.get(0),
+                names.getFirst(),
                 names.size() - 1,
                 leaderId,
                 reason));

@@ -77,7 +77,7 @@ public final class CommitFiles {
         List<String> lines =
                 new String(content, StandardCharsets.US_ASCII).lines().toList();
         int last = lines.size() - 1;
-        if (last < 1 || !lines.get(0).equals(VERSION)) {
+        if (last < 1 || !lines.getFirst().equals(VERSION)) {
             throw new IllegalArgumentException("it does not begin with " + VERSION + ", or ends there");
         }
         if (!lines.get(last).equals(checksum(lines.subList(0, last)))) {

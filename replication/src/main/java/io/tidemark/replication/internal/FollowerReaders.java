@@ -56,7 +56,7 @@ public final class FollowerReaders {
 
     private void scheduleCheck() {
         if (!isCheckScheduled.get() && isCheckScheduled.compareAndSet(false, true)) {
-            var unused = scheduler.schedule(CHECK_INTERVAL, this::check);
+            var _ = scheduler.schedule(CHECK_INTERVAL, this::check);
         }
     }
 

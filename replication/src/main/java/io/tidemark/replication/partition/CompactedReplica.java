@@ -110,7 +110,7 @@ final class CompactedReplica implements ReplicaCompaction {
                 .filter(difference -> state.isReplica(difference.leader()))
                 .map(this::differs)
                 .ifPresent(found::add);
-        return found;
+        return List.copyOf(found);
     }
 
     private Optional<Finding> waiting(HeldDeletions held) {

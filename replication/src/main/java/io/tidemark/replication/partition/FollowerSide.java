@@ -99,7 +99,7 @@ final class FollowerSide {
     /** The part of {@link #append} whose result the caller makes durable first, without the lock. */
     void inheritDeletions(int leaderEpoch, ReplicaFetch.Result result) {
         if (followsIn(leaderEpoch) && result.error() == ErrorCode.NONE) {
-            var unused = missed.screen(Objects.requireNonNull(follower), result);
+            var _ = missed.screen(Objects.requireNonNull(follower), result);
         }
     }
 

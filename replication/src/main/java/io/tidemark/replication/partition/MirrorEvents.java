@@ -34,7 +34,7 @@ public final class MirrorEvents {
      * leave a gap after the tier end, and after a failover or a stop nobody repeats the trim.
      */
     public void trim(int leaderEpoch, long offset) {
-        var unused = asLeader(leaderEpoch, role -> {
+        var _ = asLeader(leaderEpoch, role -> {
             long target = Math.min(offset, replica.published().view().highWatermark());
             if (replica.tier().isTiered()) {
                 replica.tier().requestStart(target);

@@ -51,7 +51,7 @@ public final class TierEvents {
 
     /** Also to be repeated while the local log starts below the range: it cannot pass the high watermark. */
     public void onConfirmed(TierTerm term, TierRange range) {
-        var unused = callIn(term, () -> {
+        var _ = callIn(term, () -> {
             confirm(range);
             return range;
         });
@@ -59,7 +59,7 @@ public final class TierEvents {
 
     /** The leader deletes what its state says is deleted. To be repeated like {@link #onConfirmed}. */
     public void onRecorded(TierTerm term, TierState state) {
-        var unused = callIn(term, () -> {
+        var _ = callIn(term, () -> {
             replica.tier().onRecorded(state);
             if (replica.leader() != null && log.startOffset() < state.startOffset()) {
                 log.advanceStartOffset(state.startOffset());
@@ -70,7 +70,7 @@ public final class TierEvents {
 
     /** The records below the offset, which the local log lacks, were deleted before this term. */
     public void onDeletedBelow(TierTerm term, long offset) {
-        var unused = callIn(term, () -> {
+        var _ = callIn(term, () -> {
             replica.tier().onDeletedBelow(offset);
             return offset;
         });
@@ -78,7 +78,7 @@ public final class TierEvents {
 
     /** The leader relies on its tier so far from now on. Followers learn it from their next responses. */
     public void onTrust(TierTerm term, TierTrust trust) {
-        var unused = callIn(term, () -> {
+        var _ = callIn(term, () -> {
             replica.tier().onTrust(trust);
             return trust;
         });

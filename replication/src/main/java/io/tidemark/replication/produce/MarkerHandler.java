@@ -154,7 +154,7 @@ public final class MarkerHandler {
         DelayedProduce operation = new DelayedProduce(
                 List.of(DelayedProduce.Wait.of(partition, appended, rules)),
                 Duration.ofMillis(Math.max(0, timeoutMs)),
-                errors -> callback.accept(unlessStorageFailed(errors.get(0))));
+                errors -> callback.accept(unlessStorageFailed(errors.getFirst())));
         replicas.signals().appended(name);
         replicas.signals().advanced(name, appended.advance());
         waiting.checkAndMaybeWatch(operation, List.of(name));

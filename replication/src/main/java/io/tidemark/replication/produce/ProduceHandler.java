@@ -288,7 +288,7 @@ public final class ProduceHandler {
                 repeated.add(part.partition());
             }
         }
-        return repeated;
+        return Collections.unmodifiableSet(repeated);
     }
 
     private Written append(

@@ -9,6 +9,7 @@ import io.tidemark.replication.partition.LeaderAppend;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ final class RefusedBatches {
             }
             List<@Nullable Batch> batches = new ArrayList<>(request.parts().size());
             request.parts().forEach(part -> batches.add(of(request.origin(), part)));
-            return batches;
+            return Collections.unmodifiableList(batches);
         }
 
         /** Null unless the part is from an idempotent Kafka producer. The bytes need not be valid. */

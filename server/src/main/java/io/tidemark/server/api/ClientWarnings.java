@@ -30,8 +30,7 @@ public final class ClientWarnings {
      * @param text may hold a client's text
      */
     public void warn(String kind, String host, String problem, String text) {
-        if (byKind.computeIfAbsent(kind, unused -> new RepeatedLines(PAUSE, clock))
-                .isDue(host, problem)) {
+        if (byKind.computeIfAbsent(kind, _ -> new RepeatedLines(PAUSE, clock)).isDue(host, problem)) {
             log.accept(Escapes.masked(text, MAX_TEXT_LENGTH));
         }
     }

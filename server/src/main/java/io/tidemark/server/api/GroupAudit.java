@@ -21,19 +21,20 @@ final class GroupAudit {
 
     /** The callback, after recording the response if the request is such a change. */
     static Consumer<Response> of(Caller caller, GroupRequest request, Consumer<Response> callback) {
-        if (request instanceof CommitOffsets commit && commit.epoch() < 0) {
-            return ofCommit(caller, commit, callback);
-        } else if (request instanceof ShareRequest.Seek seek) {
-            return recording(caller, "AlterOffsets", request.group(), Map.of("offsets", seek.offsets()), callback);
-        } else if (request instanceof DeleteOffsets || request instanceof ShareRequest.DeleteStates) {
-            return of(caller, "DeleteOffsets", request.group(), callback);
-        } else if (request instanceof Leave leave && isRemoval(leave)) {
-            List<String> instances = leave.members().stream()
-                    .map(member -> String.valueOf(member.instanceId()))
-                    .toList();
-            return recording(caller, "RemoveMembers", request.group(), Map.of("instances", instances), callback);
-        }
-        return callback;
+        return switch (request) {
+            case CommitOffsets commit when commit.epoch() < 0 -> ofCommit(caller, commit, callback);
+            case ShareRequest.Seek seek ->
+                recording(caller, "AlterOffsets", request.group(), Map.of("offsets", seek.offsets()), callback);
+            case DeleteOffsets _, ShareRequest.DeleteStates _ -> of(caller, "DeleteOffsets", request.group(), callback);
+            case Leave leave
+            when isRemoval(leave) -> {
+                List<String> instances = leave.members().stream()
+                        .map(member -> String.valueOf(member.instanceId()))
+                        .toList();
+                yield recording(caller, "RemoveMembers", request.group(), Map.of("instances", instances), callback);
+            }
+            default -> callback;
+        };
     }
 
     static Consumer<Response> of(Caller caller, String action, String group, Consumer<Response> callback) {
@@ -49,22 +50,23 @@ final class GroupAudit {
             Caller caller, String action, String group, Map<String, ?> details, Consumer<Response> callback) {
         String resource = "group:" + group;
         return response -> {
-            if (response instanceof Response.Failed failed) {
-                caller.audit()
-                        .change(
-                                action,
-                                resource,
-                                outcome(failed),
-                                failed.error().name(),
-                                details);
-            } else if (response instanceof Response.PartitionResults results) {
-                recordResults(caller, action, resource, details, results.errors());
-            } else if (response instanceof ShareResponse.TopicResults results) {
-                recordResults(caller, action, resource, details, results.errors());
-            } else if (response instanceof Response.Left left && !left.errors().contains(GroupError.NONE)) {
-                caller.audit().change(action, resource, Outcome.FAILED, "", details);
-            } else {
-                caller.audit().change(action, resource, Outcome.DONE, "", details);
+            switch (response) {
+                case Response.Failed failed ->
+                    caller.audit()
+                            .change(
+                                    action,
+                                    resource,
+                                    outcome(failed),
+                                    failed.error().name(),
+                                    details);
+                case Response.PartitionResults results ->
+                    recordResults(caller, action, resource, details, results.errors());
+                case ShareResponse.TopicResults results ->
+                    recordResults(caller, action, resource, details, results.errors());
+                case Response.Left left
+                when !left.errors().contains(GroupError.NONE) ->
+                    caller.audit().change(action, resource, Outcome.FAILED, "", details);
+                default -> caller.audit().change(action, resource, Outcome.DONE, "", details);
             }
             callback.accept(response);
         };

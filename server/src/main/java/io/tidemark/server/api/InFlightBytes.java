@@ -64,6 +64,7 @@ public final class InFlightBytes {
     }
 
     /** Keeps nothing of {@code resume} any more; it does not run, unless it is about to. */
+    @SuppressWarnings("ReferenceEquality") // The callback identifies who waits.
     public void forget(Runnable resume) {
         waiting.removeIf(each -> each == resume);
     }

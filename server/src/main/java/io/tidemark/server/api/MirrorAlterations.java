@@ -42,7 +42,7 @@ final class MirrorAlterations {
                 > MAX_PATTERNS) {
             throw new IllegalArgumentException("a link has at most " + MAX_PATTERNS + " patterns: join some with |");
         }
-        var unused = LinkScope.of(scope);
+        var _ = LinkScope.of(scope);
     }
 
     /**
@@ -52,18 +52,18 @@ final class MirrorAlterations {
      */
     static Predicate<ClusterView> effect(AlterMirrorRequest request, ClusterView before) {
         MirrorChange change = MirrorChangeMapper.fromWire(request);
-        if (change instanceof MirrorChange.CreateLink) {
-            return now -> now.links().containsKey(change.link());
-        } else if (change instanceof MirrorChange.DeleteLink) {
-            return now -> !now.links().containsKey(change.link());
-        } else if (change instanceof MirrorChange.AlterLink alter) {
-            return now -> Stream.ofNullable(now.links().get(change.link()))
-                    .anyMatch(link -> alter.appliedTo(link).equals(link));
-        }
-        return now -> change.topics().stream()
-                .flatMap(name -> Stream.ofNullable(now.topics().get(name)))
-                .flatMap(topic -> topic.partitions().values().stream())
-                .allMatch(state -> shows(change, state, before));
+        return switch (change) {
+            case MirrorChange.CreateLink _ -> now -> now.links().containsKey(change.link());
+            case MirrorChange.DeleteLink _ -> now -> !now.links().containsKey(change.link());
+            case MirrorChange.AlterLink alter ->
+                now -> Stream.ofNullable(now.links().get(change.link()))
+                        .anyMatch(link -> alter.appliedTo(link).equals(link));
+            default ->
+                now -> change.topics().stream()
+                        .flatMap(name -> Stream.ofNullable(now.topics().get(name)))
+                        .flatMap(topic -> topic.partitions().values().stream())
+                        .allMatch(state -> shows(change, state, before));
+        };
     }
 
     /** A reset may have ended, and a resumed partition stopped again, before anybody looks. */

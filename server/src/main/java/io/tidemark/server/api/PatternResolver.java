@@ -83,7 +83,7 @@ final class PatternResolver {
                 resolve(viewer, group, pattern.regex(), outcome::complete);
             });
         }
-        var unused = CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> callback.accept(outcomes.stream()
                         .map(CompletableFuture::join)
                         .filter(outcome -> outcome.failure() == null)
@@ -118,7 +118,7 @@ final class PatternResolver {
         }
         CompletableFuture<Outcome> own = shared.copy();
         Cancellable timer = scheduler.schedule(MAX_WAIT, () -> own.complete(BUSY));
-        var unused = own.thenAccept(outcome -> {
+        var _ = own.thenAccept(outcome -> {
             timer.cancel();
             callback.accept(outcome);
         });

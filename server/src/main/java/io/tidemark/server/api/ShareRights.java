@@ -33,28 +33,28 @@ final class ShareRights {
             ShareRequest request,
             BiConsumer<ShareRequest, Consumer<Response>> submit,
             Consumer<Response> callback) {
-        if (request instanceof ShareHeartbeat heartbeat) {
-            Stream.ofNullable(heartbeat.topics())
-                    .flatMap(Collection::stream)
-                    .flatMap(topic -> caller.refusal(Operation.DESCRIBE, topic).stream())
-                    .findFirst()
-                    .ifPresentOrElse(
-                            why -> callback.accept(new Failed(GroupError.TOPIC_AUTHORIZATION_FAILED, why)),
-                            () -> submit.accept(request, callback));
-        } else if (request instanceof ReadStates) {
-            submit.accept(request, response -> callback.accept(visible(caller, response)));
-        } else if (request instanceof Seek seek) {
-            SortedMap<TopicPartition, Long> offsets = new TreeMap<>(seek.offsets());
-            GroupApi.change(
-                    caller,
-                    offsets.keySet(),
-                    done -> submit.accept(new Seek(seek.token(), seek.group(), offsets), done),
-                    callback);
-        } else if (request instanceof DeleteStates delete) {
-            delete(caller, delete, submit, callback);
-        } else {
-            callback.accept(
-                    new Failed(GroupError.INVALID_REQUEST, "only a partition's leader claims and saves its state"));
+        switch (request) {
+            case ShareHeartbeat heartbeat ->
+                Stream.ofNullable(heartbeat.topics())
+                        .flatMap(Collection::stream)
+                        .flatMap(topic -> caller.refusal(Operation.DESCRIBE, topic).stream())
+                        .findFirst()
+                        .ifPresentOrElse(
+                                why -> callback.accept(new Failed(GroupError.TOPIC_AUTHORIZATION_FAILED, why)),
+                                () -> submit.accept(request, callback));
+            case ReadStates _ -> submit.accept(request, response -> callback.accept(visible(caller, response)));
+            case Seek seek -> {
+                SortedMap<TopicPartition, Long> offsets = new TreeMap<>(seek.offsets());
+                GroupApi.change(
+                        caller,
+                        offsets.keySet(),
+                        done -> submit.accept(new Seek(seek.token(), seek.group(), offsets), done),
+                        callback);
+            }
+            case DeleteStates delete -> delete(caller, delete, submit, callback);
+            default ->
+                callback.accept(
+                        new Failed(GroupError.INVALID_REQUEST, "only a partition's leader claims and saves its state"));
         }
     }
 

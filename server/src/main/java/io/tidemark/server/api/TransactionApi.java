@@ -167,17 +167,16 @@ public final class TransactionApi {
             return refusal(caller, Access.toCluster(Operation.ALTER)).or(() -> malformed(id));
         }
         Optional<Failed> onId = refusal(caller, Operation.WRITE, id);
-        if (request instanceof TxnRequest.Init) {
-            return onId.or(() -> TxnFormat.refusal(view.get()));
-        } else if (request instanceof TxnRequest.Add add) {
-            return onId.or(() -> refusalToWrite(caller, add.partitions()))
-                    .or(() -> add.partitions().stream()
-                            .flatMap(each -> ClosedPartitions.refusal(view.get(), each).stream())
-                            .findFirst());
-        } else if (request instanceof TxnRequest.Verify verify) {
-            return onId.or(() -> refusalToWrite(caller, verify.partitions()));
-        }
-        return onId;
+        return switch (request) {
+            case TxnRequest.Init _ -> onId.or(() -> TxnFormat.refusal(view.get()));
+            case TxnRequest.Add add ->
+                onId.or(() -> refusalToWrite(caller, add.partitions()))
+                        .or(() -> add.partitions().stream()
+                                .flatMap(each -> ClosedPartitions.refusal(view.get(), each).stream())
+                                .findFirst());
+            case TxnRequest.Verify verify -> onId.or(() -> refusalToWrite(caller, verify.partitions()));
+            default -> onId;
+        };
     }
 
     /** Why the caller may not use the id that way, or why nobody may. */

@@ -22,7 +22,7 @@ final class TurnQueue<T> {
 
     /** Returns what found no room: the newest item of the owner that has most, which may be this one. */
     Optional<T> add(String owner, T item) {
-        Deque<T> own = byOwner.computeIfAbsent(owner, unused -> new ArrayDeque<>());
+        Deque<T> own = byOwner.computeIfAbsent(owner, _ -> new ArrayDeque<>());
         own.add(item);
         if (size < capacity) {
             size++;

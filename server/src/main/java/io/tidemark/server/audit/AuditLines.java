@@ -50,29 +50,31 @@ final class AuditLines {
     }
 
     private static JsonElement json(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            JsonObject object = new JsonObject();
-            map.entrySet().stream().limit(MAX_ELEMENTS).forEach(entry -> {
-                String key = String.valueOf(entry.getKey());
-                object.add(AuditEvent.cut(key), json(SECRET_KEY.matcher(key).find() ? "(hidden)" : entry.getValue()));
-            });
-            if (map.size() > MAX_ELEMENTS) {
-                object.addProperty("...", more(map.size()));
+        return switch (value) {
+            case Map<?, ?> map -> {
+                JsonObject object = new JsonObject();
+                map.entrySet().stream().limit(MAX_ELEMENTS).forEach(entry -> {
+                    String key = String.valueOf(entry.getKey());
+                    object.add(
+                            AuditEvent.cut(key), json(SECRET_KEY.matcher(key).find() ? "(hidden)" : entry.getValue()));
+                });
+                if (map.size() > MAX_ELEMENTS) {
+                    object.addProperty("...", more(map.size()));
+                }
+                yield object;
             }
-            return object;
-        } else if (value instanceof Collection<?> list) {
-            JsonArray array = new JsonArray();
-            list.stream().limit(MAX_ELEMENTS).forEach(each -> array.add(json(each)));
-            if (list.size() > MAX_ELEMENTS) {
-                array.add(more(list.size()));
+            case Collection<?> list -> {
+                JsonArray array = new JsonArray();
+                list.stream().limit(MAX_ELEMENTS).forEach(each -> array.add(json(each)));
+                if (list.size() > MAX_ELEMENTS) {
+                    array.add(more(list.size()));
+                }
+                yield array;
             }
-            return array;
-        } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
-            return new JsonPrimitive(number);
-        } else if (value instanceof Boolean flag) {
-            return new JsonPrimitive(flag);
-        }
-        return new JsonPrimitive(AuditEvent.cut(String.valueOf(value)));
+            case Number number when Double.isFinite(number.doubleValue()) -> new JsonPrimitive(number);
+            case Boolean flag -> new JsonPrimitive(flag);
+            case null, default -> new JsonPrimitive(AuditEvent.cut(String.valueOf(value)));
+        };
     }
 
     private static String more(int size) {

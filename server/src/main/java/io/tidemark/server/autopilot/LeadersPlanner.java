@@ -34,7 +34,7 @@ final class LeadersPlanner implements DutyPlanner {
     @Override
     public List<TopicPartition> obsolete(Reading reading, ReassignmentStatus running) {
         boolean cooled = hot.haveCooled(
-                means.sent(), MoveLimits.open(running).map(move -> move.from().get(0)));
+                means.sent(), MoveLimits.open(running).map(move -> move.from().getFirst()));
         return limits.obsolete(reading, duty(), running, (move, partition) -> cooled);
     }
 }

@@ -40,7 +40,7 @@ record Volume(int broker, List<String> directories, long totalBytes, long usedBy
 
     /** For people; also identifies it between readings. */
     String name() {
-        return directories.get(0) + " of broker " + broker;
+        return directories.getFirst() + " of broker " + broker;
     }
 
     long bytesAt(int percent) {

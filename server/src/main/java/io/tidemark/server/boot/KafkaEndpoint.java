@@ -185,7 +185,7 @@ final class KafkaEndpoint {
 
     private KafkaListener bind(Endpoint address, KafkaContext context, KafkaSecurity logins) throws IOException {
         if (!open.isEmpty()) {
-            return open.get(0).listener().another(address, context, logins);
+            return open.getFirst().listener().another(address, context, logins);
         }
         KafkaListener first = new KafkaListener(
                 address, context, logins, runtime.threadCounts().network());

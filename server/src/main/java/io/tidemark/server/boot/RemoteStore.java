@@ -30,14 +30,14 @@ record RemoteStore(BrokerConfig config, Machine machine) {
         }
         try {
             if (s3.credentialsFile().isPresent()) {
-                var unused = S3Credentials.read(s3.credentialsFile().get());
+                var _ = S3Credentials.read(s3.credentialsFile().get());
             }
         } catch (IOException e) {
             throw unusable("remote.s3.credentials", e);
         }
         try {
             if (s3.options().caFile().isPresent()) {
-                var unused = S3Authorities.read(s3.options().caFile().get());
+                var _ = S3Authorities.read(s3.options().caFile().get());
             }
         } catch (IOException e) {
             throw unusable("remote.s3.ca.file", e);

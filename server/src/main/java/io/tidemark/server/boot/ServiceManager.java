@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells systemd how far the start has come (sd_notify(3)). Does nothing in a process that no unit of
- * {@code Type=notify} has started. Thread-safe; blocks for the life of a short process, since Java 17 has no datagram sockets
+ * {@code Type=notify} has started. Thread-safe; blocks for the life of a short process, since Java has no datagram sockets
  * of the Unix domain and {@code systemd-notify} sends the message.
  */
 final class ServiceManager {

@@ -99,7 +99,7 @@ public final class BrokerReadiness implements Readiness {
 
     /** Runs the task when the broker is first registered and has the cluster's state; at once if that has happened. */
     public void whenFirstReady(Runnable task) {
-        var unused = firstReady.thenRun(task);
+        var _ = firstReady.thenRun(task);
     }
 
     private void show() {

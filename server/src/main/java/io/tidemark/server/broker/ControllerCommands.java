@@ -101,7 +101,7 @@ public final class ControllerCommands {
 
     private BrokerCommands.LogEndAnswer logEnd(BrokerCommands.LogQuery asked) {
         ReplicaManager.LogEndQuery query = new ReplicaManager.LogEndQuery(asked.topicId(), asked.partition());
-        ReplicaManager.LogEndAnswer end = replicas.logEnds(List.of(query)).get(0);
+        ReplicaManager.LogEndAnswer end = replicas.logEnds(List.of(query)).getFirst();
         return new BrokerCommands.LogEndAnswer(
                 end.partition(), end.present(), end.lastEpoch(), end.endOffset(), Optional.of(replicas.history(query)));
     }

@@ -67,7 +67,7 @@ final class CoordinatorHandOver {
     }
 
     private void ask(TopicPartition partition, List<Integer> candidates, String reason) {
-        int target = candidates.get(0);
+        int target = candidates.getFirst();
         transfers.transferLeader(partition, target, (error, message) -> {
             if (error == ErrorCode.NONE) {
                 onDone(partition, target, reason);

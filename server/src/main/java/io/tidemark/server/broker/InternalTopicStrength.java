@@ -99,7 +99,7 @@ final class InternalTopicStrength {
             BrokerRegistration chosen = candidates.stream()
                     .filter(broker -> !racks.contains(broker.rack()))
                     .findFirst()
-                    .orElse(candidates.get(0));
+                    .orElse(candidates.getFirst());
             candidates.remove(chosen);
             replicas.add(chosen.id());
         }

@@ -127,7 +127,7 @@ final class InternalTopics {
             LOG.warn("cannot add replicas to internal topics yet: {}", message);
         }
         growthRefusal = message;
-        var unused = loop.schedule(GROWTH_PAUSE, () -> {
+        var _ = loop.schedule(GROWTH_PAUSE, () -> {
             isGrowing = false;
             grow();
         });

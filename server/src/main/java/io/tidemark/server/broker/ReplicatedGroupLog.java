@@ -38,10 +38,10 @@ record ReplicatedGroupLog(
     @Override
     public void append(ByteBuffer batch, Consumer<GroupLog.Outcome> callback) {
         Produce.Part part = new Produce.Part(replica.partition(), leaderEpoch, batch, replica.topicId());
-        var unused = replication
+        var _ = replication
                 .produces()
                 .produce(new Produce.Request(Acks.ALL, Integer.MAX_VALUE, List.of(part)), results -> {
-                    Produce.Result result = results.get(0);
+                    Produce.Result result = results.getFirst();
                     callback.accept(
                             result.error() == ErrorCode.NONE
                                     ? new GroupLog.Committed(result.baseOffset())

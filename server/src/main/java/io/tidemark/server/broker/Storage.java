@@ -116,7 +116,7 @@ final class Storage {
             fresh.begin(unclaimed);
         } else {
             for (Path path : unclaimed) {
-                fresh.requirePermission(path, inUse.get(0) + " is in use");
+                fresh.requirePermission(path, inUse.getFirst() + " is in use");
             }
         }
         for (Path path : paths) {

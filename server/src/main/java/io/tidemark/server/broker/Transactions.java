@@ -203,7 +203,7 @@ final class Transactions implements TxnService {
 
         @Override
         public void find(String transactionalId, Consumer<TxnResponse> callback) {
-            Optional<Failed> refusal = TxnFormat.refusal(metadata.view()).filter(unused -> !topic.isUsable());
+            Optional<Failed> refusal = TxnFormat.refusal(metadata.view()).filter(_ -> !topic.isUsable());
             refusal.ifPresentOrElse(
                     callback,
                     () -> topic.find(

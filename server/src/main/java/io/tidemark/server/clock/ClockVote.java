@@ -49,7 +49,7 @@ final class ClockVote {
         if (others.isEmpty()) {
             return before.wasConfirmed() ? before : Verdict.unconfirmed(readings.own());
         }
-        boolean onlyZooKeeperAgrees = readings.peers().isEmpty() && agree(readings.own(), others.get(0));
+        boolean onlyZooKeeperAgrees = readings.peers().isEmpty() && agree(readings.own(), others.getFirst());
         if (onlyZooKeeperAgrees && !awaitsPeers) {
             return Verdict.confirmed(readings.own());
         }

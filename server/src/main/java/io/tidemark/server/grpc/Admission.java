@@ -50,7 +50,7 @@ public final class Admission extends ChannelInboundHandlerAdapter {
         // From the first handler on, because gRPC's own would wait for the open calls.
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first != null) {
-            var unused = first.close();
+            var _ = first.close();
         }
     }
 
@@ -64,7 +64,7 @@ public final class Admission extends ChannelInboundHandlerAdapter {
             return;
         }
         channel.attr(ADMITTED).set(admitted.get());
-        var unused = channel.closeFuture().addListener(closed -> admitted.get().closed());
+        var _ = channel.closeFuture().addListener(closed -> admitted.get().closed());
         server.fireChannelRead(channel);
     }
 }

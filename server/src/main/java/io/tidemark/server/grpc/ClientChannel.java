@@ -60,7 +60,7 @@ final class ClientChannel {
     /** The same after a delay. */
     void later(Duration delay, Runnable task) {
         try {
-            var unused = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("dropped a task of a connection whose listener has stopped", e);
         }

@@ -73,7 +73,7 @@ final class ConnectionLimits extends ServerTransportFilter {
         channel.pipeline().addFirst(new KafkaClientDetector(warnings));
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         open.put(ends, channel);
-        var unused = channel.closeFuture().addListener(closed -> open.remove(ends, channel));
+        var _ = channel.closeFuture().addListener(closed -> open.remove(ends, channel));
     }
 
     /** Runs on the connection's event loop, before its first stream. */

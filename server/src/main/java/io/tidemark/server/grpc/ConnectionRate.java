@@ -41,7 +41,7 @@ final class ConnectionRate extends ChannelInboundHandlerAdapter {
                 conclude(server, channel, verdict);
             }
         };
-        var unused = server.executor().schedule(due, verdict.delay().toNanos(), TimeUnit.NANOSECONDS);
+        var _ = server.executor().schedule(due, verdict.delay().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static void conclude(ChannelHandlerContext server, Channel channel, Throttling.Acceptance verdict) {

@@ -26,7 +26,7 @@ final class KafkaClientDetector extends ChannelInboundHandlerAdapter {
                             + " seems to speak Kafka's protocol, but this is the gRPC port;"
                             + " Kafka's clients connect to \"kafka.listeners\"");
             bytes.release();
-            var unused = context.close();
+            var _ = context.close();
         } else {
             context.fireChannelRead(message);
         }

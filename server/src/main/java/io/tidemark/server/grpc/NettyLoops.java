@@ -72,7 +72,7 @@ public final class NettyLoops implements AutoCloseable {
     /** Begins to end the threads; does not wait. */
     @Override
     public void close() {
-        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     /** The direct memory that Netty lets this process use, in bytes. */

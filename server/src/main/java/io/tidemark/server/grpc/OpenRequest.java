@@ -38,6 +38,7 @@ public final class OpenRequest<T> {
     }
 
     /** @param lease holds the message's batches; its memory is transferred to the stream if the message is queued */
+    @SuppressWarnings("ReferenceEquality") // DONE is a marker.
     public void respond(T message, ErrorCode error, ReadLease lease) {
         if (waiting.getAndSet(DONE) != DONE) {
             stream.responded(this, message, error, lease);
@@ -59,6 +60,7 @@ public final class OpenRequest<T> {
         stream.fail(failure);
     }
 
+    @SuppressWarnings("ReferenceEquality") // DONE is a marker.
     boolean isDone() {
         return waiting.get() == DONE;
     }

@@ -189,7 +189,7 @@ final class ReceiveBuffers extends Http2FrameListenerDecorator {
             context.executor().execute(() -> refuse(buffered.stream, limit::hit));
         } else if (!recountScheduled) {
             recountScheduled = true;
-            var unused = context.executor().schedule(this::recountAll, RECOUNT_MS, TimeUnit.MILLISECONDS);
+            var _ = context.executor().schedule(this::recountAll, RECOUNT_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -228,14 +228,14 @@ final class ReceiveBuffers extends Http2FrameListenerDecorator {
             }
             trailers.addInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value())
                     .add("grpc-message", message);
-            var unused = http2.encoder().writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise());
+            var _ = http2.encoder().writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise());
         }
         try {
             listener.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
         } catch (Http2Exception e) {
             http2.onError(context, false, e);
         }
-        var unused = http2.resetStream(context, stream.id(), Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+        var _ = http2.resetStream(context, stream.id(), Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
         http2.flush(context);
     }
 }

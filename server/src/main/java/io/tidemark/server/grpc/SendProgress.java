@@ -70,7 +70,7 @@ final class SendProgress extends ChannelDuplexHandler {
         long periodMs = PERIOD.toMillis();
         ScheduledFuture<?> checks = context.executor()
                 .scheduleWithFixedDelay(() -> check(context.channel()), periodMs, periodMs, TimeUnit.MILLISECONDS);
-        var unused = context.channel().closeFuture().addListener(closed -> checks.cancel(false));
+        var _ = context.channel().closeFuture().addListener(closed -> checks.cancel(false));
         context.fireChannelActive();
     }
 
@@ -80,7 +80,7 @@ final class SendProgress extends ChannelDuplexHandler {
         if (message instanceof ByteBuf bytes) {
             writtenBytes += bytes.readableBytes();
         }
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     private void check(Channel channel) {

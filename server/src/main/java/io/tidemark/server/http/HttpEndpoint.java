@@ -78,7 +78,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     private void serve(SortedMap<String, PageSource> pages) {
-        var unused = checks.scheduleWithFixedDelay(
+        var _ = checks.scheduleWithFixedDelay(
                 () -> writer.check(!threads.getQueue().isEmpty()), 1, 1, TimeUnit.SECONDS);
         server.setExecutor(threads);
         server.createContext("/", exchange -> answer(exchange, pages));
@@ -160,7 +160,7 @@ public final class HttpEndpoint implements AutoCloseable {
             writer.write(head, body, thread::interrupt);
         } finally {
             // An interrupt that came too late must not strike this thread's next connection.
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
     }
 

@@ -60,7 +60,7 @@ public final class JvmMeters implements AutoCloseable {
     private static double maxMaps() {
         try {
             return Double.parseDouble(
-                    Files.readAllLines(Path.of("/proc/sys/vm/max_map_count")).get(0));
+                    Files.readAllLines(Path.of("/proc/sys/vm/max_map_count")).getFirst());
         } catch (IOException e) {
             return Double.NaN;
         }

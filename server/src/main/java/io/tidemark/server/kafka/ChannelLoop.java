@@ -51,6 +51,6 @@ record ChannelLoop(EventExecutor executor) implements EventLoop {
                 task.run();
             }
         };
-        var unused = executor.schedule(due, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = executor.schedule(due, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

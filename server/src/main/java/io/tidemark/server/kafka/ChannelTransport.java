@@ -170,7 +170,7 @@ final class ChannelTransport implements Transport {
             for (int at = piece.position(); at < piece.limit(); at += WRITE_BYTES) {
                 ByteBuf slice = Unpooled.wrappedBuffer(piece.slice(at, Math.min(WRITE_BYTES, piece.limit() - at)));
                 pending++;
-                var unused = ChannelTransport.this.send(slice).addListener(written -> done());
+                var _ = ChannelTransport.this.send(slice).addListener(written -> done());
             }
         }
 
@@ -197,7 +197,7 @@ final class ChannelTransport implements Transport {
                 at += length;
                 leftBytes -= length;
                 if (!out.isWritable()) {
-                    var unused = send(out);
+                    var _ = send(out);
                     out = null;
                 }
             }
@@ -233,7 +233,7 @@ final class ChannelTransport implements Transport {
     public void close() {
         // Netty reports the close only after its pass over all sockets, in which others reserve the memory again.
         release();
-        var unused = channel.flush().close();
+        var _ = channel.flush().close();
     }
 
     private void moveInput(int capacity) {

@@ -31,6 +31,7 @@ final class FrameCheck {
      *
      * @throws Violation if the listener does not take such a frame
      */
+    @SuppressWarnings("ReferenceEquality") // Each API has one instance.
     static @Nullable Start check(ByteBuffer received, Login login, KafkaContext context) {
         if (received.remaining() < Integer.BYTES) {
             return null;

@@ -81,7 +81,7 @@ public final class KafkaListener {
                     protected void initChannel(Channel channel) {
                         clients.add(channel);
                         if (stopping) {
-                            var unused = channel.close();
+                            var _ = channel.close();
                         } else {
                             KafkaChannelHandler.install(channel, context, security);
                         }

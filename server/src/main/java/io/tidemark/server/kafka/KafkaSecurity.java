@@ -67,7 +67,7 @@ public final class KafkaSecurity {
     public KafkaSecurity thenSasl(List<SaslMechanism> mechanisms, Function<Principal, Caller> callers) {
         List<SaslMechanism> enabled = List.copyOf(mechanisms);
         return new KafkaSecurity(tls, shown -> {
-            var unused = identifier.login(shown);
+            var _ = identifier.login(shown);
             return Login.bySasl(enabled, callers);
         });
     }

@@ -69,7 +69,7 @@ final class RangeWrites {
                 }
             } catch (IOException | RuntimeException | Error e) {
                 channel.pipeline().fireExceptionCaught(e);
-                var unused = channel.close();
+                var _ = channel.close();
             }
             frames.remove().done.run();
         }
@@ -104,7 +104,7 @@ final class RangeWrites {
                 }
                 ChannelFuture drained = channel.writeAndFlush(Unpooled.EMPTY_BUFFER);
                 if (!drained.isDone()) {
-                    var unused = drained.addListener(written -> resume());
+                    var _ = drained.addListener(written -> resume());
                     return false;
                 }
                 if (!drained.isSuccess()) {
@@ -144,7 +144,7 @@ final class RangeWrites {
     private int send(FileChannel file, long position, int countBytes) {
         Region region = new Region(file, position, countBytes);
         if (channel.writeAndFlush(region).cause() != null) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
         region.withdrawn = true;
         return (int) region.transferred();

@@ -45,6 +45,7 @@ final class TakeoverWait {
     }
 
     /** Parses the request an extra time, but only during a takeover. */
+    @SuppressWarnings("ReferenceEquality") // Each API has one instance.
     private boolean isNeeded(PendingPush push, int apiKey, ByteBuffer frame) {
         Route<?, ?> route = routes.find(apiKey);
         if (route == null || route.api() == ApiVersionsMessages.API) {

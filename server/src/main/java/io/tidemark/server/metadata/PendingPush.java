@@ -80,7 +80,7 @@ public final class PendingPush {
 
     /** Runs the action once, at once if the push has finished. It must not block. */
     public void whenFinished(Runnable action) {
-        var unused = finished.thenRun(action);
+        var _ = finished.thenRun(action);
     }
 
     /** Marks the push as finished; called by the code that applies it. */

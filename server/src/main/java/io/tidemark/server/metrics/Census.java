@@ -79,7 +79,7 @@ final class Census {
     private void count(PartitionState state, ClusterView cluster) {
         if (!state.hasLeader()) {
             offlinePartitions++;
-        } else if (!state.replicas().isEmpty() && state.replicas().get(0) != state.leader()) {
+        } else if (!state.replicas().isEmpty() && state.replicas().getFirst() != state.leader()) {
             notPreferred++;
         }
         for (int replica : state.replicas()) {

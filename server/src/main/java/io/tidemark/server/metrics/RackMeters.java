@@ -39,7 +39,7 @@ public final class RackMeters {
             for (ConsumerFetch.Result result : results) {
                 if (result.sizeBytes() > 0) {
                     // The entries of a request have one rack.
-                    counter(result, request.entries().get(0).rack()).increment(result.sizeBytes());
+                    counter(result, request.entries().getFirst().rack()).increment(result.sizeBytes());
                 } else if (result.preferredReplica() >= 0) {
                     redirects.increment();
                 }

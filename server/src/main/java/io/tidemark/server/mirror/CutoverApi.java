@@ -176,8 +176,8 @@ public final class CutoverApi {
                 ReaderKind.KAFKA,
                 ReadLease.NONE,
                 DigestQuery.isolation(range));
-        var unused = fetches.fetch(
-                caller, request, results -> loop.execute(() -> fetched.complete(fetched(results.get(0)))));
+        var _ = fetches.fetch(
+                caller, request, results -> loop.execute(() -> fetched.complete(fetched(results.getFirst()))));
         return fetched;
     }
 

@@ -45,7 +45,7 @@ final class IdleSources {
         }
         Idle kept = new Idle(key, source);
         idle.add(kept);
-        var unused = loop.schedule(KEPT, () -> {
+        var _ = loop.schedule(KEPT, () -> {
             if (idle.remove(kept)) {
                 source.close();
             }

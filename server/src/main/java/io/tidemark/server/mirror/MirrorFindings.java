@@ -91,7 +91,7 @@ final class MirrorFindings {
                 .filter(isFound)
                 .collect(Collectors.groupingBy(each -> each.partition().topic(), TreeMap::new, Collectors.toList()))
                 .forEach((topic, all) -> {
-                    MirrorStatus first = all.get(0);
+                    MirrorStatus first = all.getFirst();
                     String others = all.size() == 1 ? "" : " (one of " + all.size() + " on this broker)";
                     found.add(new Finding(
                             kind,

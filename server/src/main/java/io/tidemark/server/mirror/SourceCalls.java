@@ -116,7 +116,7 @@ public final class SourceCalls {
     /** The same for a step of an operator's command that reads only this broker's logs. */
     public <A extends Message> void runHere(
             Responder<A> responder, A empty, Function<EventLoop, CompletableFuture<A>> work) {
-        run("", responder, empty, (unused, home) -> work.apply(home));
+        run("", responder, empty, (_, home) -> work.apply(home));
     }
 
     /** Ends the calls that run. */
@@ -181,7 +181,7 @@ public final class SourceCalls {
                     () -> fail(new SourceException(
                             SourceException.Kind.UNREACHABLE, "no result within " + limit.toMillis() + " ms")));
             responder.whenGone(() -> home.execute(this::end));
-            var unused = CompletableFuture.completedFuture(source)
+            var _ = CompletableFuture.completedFuture(source)
                     .thenCompose(same -> work.start(same, home))
                     .whenComplete((response, thrown) -> home.execute(() -> {
                         if (thrown != null) {

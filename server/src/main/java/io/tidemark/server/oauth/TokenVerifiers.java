@@ -36,7 +36,7 @@ public final class TokenVerifiers implements HealthCheck {
 
     /** Throws what {@link #open} would. It contacts nobody. */
     public static void checkFiles(OAuthConfig config) throws IOException {
-        var unused = KeySource.of(config.keys());
+        var _ = KeySource.of(config.keys());
     }
 
     /** Begins to fetch the keys, and does not wait for them. For the thread that starts the broker. */

@@ -96,7 +96,7 @@ final class FetcherLoop implements EventLoops.Loop {
         if (closed.compareAndSet(false, true)) {
             netty.execute(() -> {
                 onClose.accept(this);
-                var unused = netty.parent().shutdownGracefully(QUIET_MS, 10 * QUIET_MS, TimeUnit.MILLISECONDS);
+                var _ = netty.parent().shutdownGracefully(QUIET_MS, 10 * QUIET_MS, TimeUnit.MILLISECONDS);
             });
         }
     }

@@ -166,7 +166,7 @@ final class FrameAssembler extends ChannelInboundHandlerAdapter {
         if (grpc != null) {
             settingsSent = true;
             Http2Settings settings = new Http2Settings().maxFrameSize(MessageLimits.PEER_FRAME_BYTES);
-            var unused = ((Http2ConnectionHandler) grpc.handler())
+            var _ = ((Http2ConnectionHandler) grpc.handler())
                     .encoder()
                     .writeSettings(grpc, settings, grpc.newPromise());
             grpc.flush();

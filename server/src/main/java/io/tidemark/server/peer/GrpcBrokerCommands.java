@@ -96,7 +96,7 @@ public final class GrpcBrokerCommands implements BrokerCommands, AutoCloseable {
 
     @Override
     public void describeLogEnds(BrokerRegistration of, List<LogQuery> logs, Consumer<@Nullable LogEnds> answer) {
-        var unused = UnaryCall.send(
+        var _ = UnaryCall.send(
                 new UnaryCall.Target<>(
                         connections.to(of.id(), of.peer()),
                         BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),

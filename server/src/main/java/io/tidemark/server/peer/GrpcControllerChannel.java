@@ -126,7 +126,7 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
 
     private void sendProposals(List<Proposal> batch, Runnable onEnded) {
         if (batch.size() == 1) {
-            sendAlone(batch.get(0), onEnded);
+            sendAlone(batch.getFirst(), onEnded);
             return;
         }
         Route<ProposeIsrsRequest, ProposeIsrsResponse> route =
@@ -273,7 +273,7 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
         } else if (controller.brokerId() == self.brokerId()) {
             callLocal(route, request, timeout, answer);
         } else {
-            var unused = UnaryCall.send(
+            var _ = UnaryCall.send(
                     new UnaryCall.Target<>(
                             connections.to(controller.brokerId(), controller.peer()),
                             route.method(),

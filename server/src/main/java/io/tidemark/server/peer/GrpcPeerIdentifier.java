@@ -37,7 +37,7 @@ public final class GrpcPeerIdentifier implements PeerIdentifier, PeerClocks {
     @Override
     public void readClock(BrokerRegistration at, Consumer<@Nullable Response> answer) {
         ManagedChannel channel = connections.fresh(at.id(), at.peer());
-        var unused = UnaryCall.send(
+        var _ = UnaryCall.send(
                 new UnaryCall.Target<>(
                         channel,
                         BrokerCommandServiceGrpc.getIdentifyMethod(),

@@ -61,7 +61,7 @@ public final class GrpcPeerProbe implements PeerProbe, AutoCloseable {
 
     @Override
     public void secondOpinion(BrokerRegistration of, Suspect about, Consumer<@Nullable Outcome> answer) {
-        var unused = UnaryCall.send(
+        var _ = UnaryCall.send(
                 new UnaryCall.Target<>(
                         connections.to(of.id(), of.peer()),
                         BrokerCommandServiceGrpc.getProbePeerMethod(),

@@ -156,7 +156,7 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
     /** Any status that the broker itself has sent counts as a response. */
     static void check(
             Channel channel, String service, Duration timeout, Consumer<Boolean> serving, Runnable onSilence) {
-        var unused = UnaryCall.send(
+        var _ = UnaryCall.send(
                 new UnaryCall.Target<>(
                         channel, HealthGrpc.getCheckMethod(), timeout, UnaryCall.Unreachable.FAIL_AT_ONCE),
                 HealthCheckRequest.newBuilder().setService(service).build(),

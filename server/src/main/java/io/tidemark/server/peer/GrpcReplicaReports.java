@@ -24,7 +24,7 @@ public final class GrpcReplicaReports {
 
     /** The callback runs once, on any thread; empty on any failure. */
     public void describe(BrokerRegistration broker, Consumer<Optional<BrokerReplicas>> callback) {
-        var unused = UnaryCall.send(
+        var _ = UnaryCall.send(
                 new UnaryCall.Target<>(
                         connections.to(broker.id(), broker.peer()),
                         LeaderServiceGrpc.getDescribeReplicasMethod(),

@@ -67,6 +67,6 @@ public final class GrpcSharePeers implements SharePeers {
             Consumer<Status> onFailure) {
         UnaryCall.Target<Q, A> target = new UnaryCall.Target<>(
                 connections.to(broker.id(), broker.peer()), method, TIMEOUT, Unreachable.FAIL_AT_ONCE);
-        var unused = UnaryCall.send(target, request, onResponse, onFailure);
+        var _ = UnaryCall.send(target, request, onResponse, onFailure);
     }
 }

@@ -32,7 +32,7 @@ public final class GrpcSurveyPeers implements SurveyPeers {
 
     @Override
     public void takeInventory(BrokerRegistration broker, Consumer<Optional<Inventory>> callback) {
-        var unused = UnaryCall.send(
+        var _ = UnaryCall.send(
                 new UnaryCall.Target<>(
                         connections.to(broker.id(), broker.peer()),
                         LeaderServiceGrpc.getTakeInventoryMethod(),

@@ -81,7 +81,7 @@ final class PeerStream<Q, A> implements AutoCloseable {
     /** Opens the stream unless it is open or closed for good. For the thread that sends. */
     void open() {
         if (!closed) {
-            var unused = conversation();
+            var _ = conversation();
         }
     }
 

@@ -132,7 +132,7 @@ final class FairShares {
             return known;
         }
         return clients.computeIfAbsent(clients.size() < MAX_CLIENTS ? name : ClientName.OTHERS, counted -> {
-            Tenant tenant = tenants.computeIfAbsent(counted.withClientId(""), unused -> new Tenant(tenantShare));
+            Tenant tenant = tenants.computeIfAbsent(counted.withClientId(""), _ -> new Tenant(tenantShare));
             Client client = new Client(tenant, nowNs);
             tenant.clients.add(client);
             return client;

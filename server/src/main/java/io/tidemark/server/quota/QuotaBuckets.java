@@ -60,7 +60,7 @@ final class QuotaBuckets {
 
     private long with(Quota quota, long nowNs, ToLongFunction<Bucket> action) {
         long[] result = new long[1];
-        buckets.compute(buckets.containsKey(quota) || hasRoom(nowNs) ? quota : quota.ofOthers(), (unused, known) -> {
+        buckets.compute(buckets.containsKey(quota) || hasRoom(nowNs) ? quota : quota.ofOthers(), (_, known) -> {
             Bucket bucket = known == null ? new Bucket(BURST_NS, MAX_DEBT_NS, nowNs) : known;
             result[0] = action.applyAsLong(bucket);
             return bucket;
@@ -75,7 +75,7 @@ final class QuotaBuckets {
                 && nowNs - lastNs >= SWEEP_PERIOD_NS
                 && sweptNs.compareAndSet(lastNs, nowNs)) {
             for (Quota quota : buckets.keySet()) {
-                buckets.computeIfPresent(quota, (unused, bucket) -> bucket.isFull(nowNs) ? null : bucket);
+                buckets.computeIfPresent(quota, (_, bucket) -> bucket.isFull(nowNs) ? null : bucket);
             }
         }
         return buckets.size() < MAX_BUCKETS;

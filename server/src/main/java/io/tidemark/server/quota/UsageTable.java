@@ -17,7 +17,7 @@ final class UsageTable {
         return known != null
                 ? known
                 : clients.computeIfAbsent(
-                        clients.size() < MAX_CLIENTS ? client : ClientName.OTHERS, unused -> new Usage(nowNs));
+                        clients.size() < MAX_CLIENTS ? client : ClientName.OTHERS, _ -> new Usage(nowNs));
     }
 
     /** Also forgets the idle clients. */

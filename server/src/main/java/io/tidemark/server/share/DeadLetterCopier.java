@@ -149,7 +149,7 @@ final class DeadLetterCopier implements DeadLetterPort, HealthCheck {
                     source.partition(), -1, round.firstOffset(), -1, DeadLetterRound.MAX_BYTES, source.topicId());
             reads.fetch(
                     new ConsumerFetch.Request(READ_WAIT_MS, 1, DeadLetterRound.MAX_BYTES, List.of(entry)),
-                    results -> onLoop(() -> onRead(round, target, results.get(0))));
+                    results -> onLoop(() -> onRead(round, target, results.getFirst())));
         }
 
         private void onRead(DeadLetterRound round, TopicPartition target, ConsumerFetch.Result result) {

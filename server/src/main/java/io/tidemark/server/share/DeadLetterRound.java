@@ -40,7 +40,7 @@ final class DeadLetterRound {
     DeadLetterRound(String group, TopicPartition source, List<Run> runs, int maxLetters) {
         this.group = group;
         this.source = source;
-        this.target = Objects.requireNonNull(runs.get(0).dead()).target();
+        this.target = Objects.requireNonNull(runs.getFirst().dead()).target();
         for (Run run : runs) {
             Dead dead = Objects.requireNonNull(run.dead());
             if (!dead.target().equals(target)) {
@@ -57,7 +57,7 @@ final class DeadLetterRound {
     }
 
     long firstOffset() {
-        return due.get(0).offset();
+        return due.getFirst().offset();
     }
 
     /** Those built so far, ascending. */
@@ -100,7 +100,7 @@ final class DeadLetterRound {
 
     /** What replaces the first letter if the target refuses its size. */
     DeadLetter firstAsTooLarge() {
-        return omitted(due.get(0), TOO_LARGE);
+        return omitted(due.getFirst(), TOO_LARGE);
     }
 
     private void offer(LogRecord record) {

@@ -185,7 +185,7 @@ final class ExchangePart {
 
     private static ByteBuffer joined(List<ByteBuffer> slices) {
         if (slices.size() <= 1) {
-            return slices.isEmpty() ? NO_BATCHES : slices.get(0);
+            return slices.isEmpty() ? NO_BATCHES : slices.getFirst();
         }
         ByteBuffer all = ByteBuffer.allocate(
                 slices.stream().mapToInt(ByteBuffer::remaining).sum());

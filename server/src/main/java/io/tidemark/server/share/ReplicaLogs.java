@@ -173,7 +173,7 @@ final class ReplicaLogs implements LedLogs {
                             List.of(query),
                             () -> true,
                             lookups -> callback.accept(
-                                    lookups.get(0) instanceof OffsetLookup.Found found
+                                    lookups.getFirst() instanceof OffsetLookup.Found found
                                             ? OptionalLong.of(found.offset())
                                             : OptionalLong.empty()));
         }
@@ -193,7 +193,7 @@ final class ReplicaLogs implements LedLogs {
             api.fetch().fetch(caller, request, results -> {
                 long chargedBytes = lease.takeCharge();
                 ReadLease kept = lease.transfer();
-                callback.accept(ReadBatches.of(results.get(0), kept, () -> {
+                callback.accept(ReadBatches.of(results.getFirst(), kept, () -> {
                     kept.release();
                     responseBytes.add(-chargedBytes);
                 }));

@@ -184,7 +184,7 @@ final class ShareFetching implements QueueLock.Settling {
             isFull = true;
             return false;
         }
-        batches = BatchHoles.skipLeading(batches, read.batches().get(0), offset);
+        batches = BatchHoles.skipLeading(batches, read.batches().getFirst(), offset);
         boolean readsNew = offset >= state.next();
         SharePartition.Acquisition acquired =
                 state.acquire(exchange.holder(), offset, batches, asked.maxRecords() - records, asked.isExact());
@@ -200,9 +200,7 @@ final class ShareFetching implements QueueLock.Settling {
         // A second read of new records would add few, and cost a copy of them all.
         floors.put(
                 partition.id(),
-                readsNew
-                        ? Long.MAX_VALUE
-                        : batches.get(sent.get(sent.size() - 1)).last() + 1);
+                readsNew ? Long.MAX_VALUE : batches.get(sent.getLast()).last() + 1);
         if (records == 0) {
             exchange.session().onServed(partition.id());
         }

@@ -92,7 +92,7 @@ final class ShareLeader implements SharePort {
                         Finding.Kind.COORDINATOR_UNAVAILABLE,
                         TopicNames.OFFSETS,
                         "this broker delivers nothing for " + reasons.size()
-                                + " of its queues, because it cannot save their progress: " + reasons.get(0)));
+                                + " of its queues, because it cannot save their progress: " + reasons.getFirst()));
     }
 
     List<Finding> partitionsAtLimit() {

@@ -4,6 +4,7 @@ import io.tidemark.groups.PartitionId;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.SharePort;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
@@ -82,7 +83,7 @@ final class ShareSession {
         }
         List<PartitionId> inTurn = new ArrayList<>(partitions.tailSet(lastServed, false));
         inTurn.addAll(partitions.headSet(lastServed, true));
-        return inTurn;
+        return Collections.unmodifiableList(inTurn);
     }
 
     void onServed(PartitionId partition) {

@@ -22,7 +22,7 @@ final class ElectionReason {
         if (before.leader() == after.leader()) {
             return "the same broker leads again, in a new epoch";
         }
-        boolean preferred = !after.replicas().isEmpty() && after.replicas().get(0) == after.leader();
+        boolean preferred = !after.replicas().isEmpty() && after.replicas().getFirst() == after.leader();
         if (preferred && before.hasLeader() && live.contains(before.leader())) {
             return "leadership went back to the preferred replica";
         }

@@ -80,7 +80,7 @@ final class TierFindings {
         if (partitions.isEmpty() || !store.state().isFailure()) {
             return List.of();
         }
-        TopicPartition first = partitions.get(0);
+        TopicPartition first = partitions.getFirst();
         String more = partitions.size() == 1 ? "" : " and " + (partitions.size() - 1) + " more";
         return List.of(
                 new Finding(

@@ -87,7 +87,7 @@ final class TierPurger {
                 turns.add(job);
             }
             running++;
-            var unused = ports.purge(new TierKeys(job.purge.topicId(), partition), job.purge.generation())
+            var _ = ports.purge(new TierKeys(job.purge.topicId(), partition), job.purge.generation())
                     .whenComplete((nothing, failure) -> loop.execute(() -> onEnded(job, partition, failure)));
         }
     }
@@ -172,7 +172,7 @@ final class TierPurger {
         Duration doubled = pause.multipliedBy(2);
         job.nextPause = doubled.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : doubled;
         job.paused = true;
-        var unused = loop.schedule(pause, () -> {
+        var _ = loop.schedule(pause, () -> {
             job.paused = false;
             follow(ports.pending());
             if (isCurrent(job)) {

@@ -64,7 +64,7 @@ final class WatchedBucket implements StoreAccess {
 
     @Override
     public void trial(Consumer<Boolean> succeeded) {
-        var unused = guard.trial().whenComplete((done, failure) -> succeeded.accept(failure == null));
+        var _ = guard.trial().whenComplete((done, failure) -> succeeded.accept(failure == null));
     }
 
     /** As {@link BucketGuard#init}. */

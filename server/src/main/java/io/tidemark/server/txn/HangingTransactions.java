@@ -79,6 +79,6 @@ public final class HangingTransactions {
                 }
             }
         }
-        return findings;
+        return List.copyOf(findings);
     }
 }

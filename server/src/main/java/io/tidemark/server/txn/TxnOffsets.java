@@ -64,7 +64,7 @@ public final class TxnOffsets {
             Consumer<Response> callback) {
         Consumer<TxnResponse> onConfirmation = response -> {
             if (response instanceof TxnResponse.Added added) {
-                var unused = groups.submit(new CommitInTransaction(commit, producer.id(), added.number()), callback);
+                var _ = groups.submit(new CommitInTransaction(commit, producer.id(), added.number()), callback);
             } else {
                 refused.accept(refusal((Failed) response));
             }

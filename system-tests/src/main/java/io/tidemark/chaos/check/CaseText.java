@@ -52,7 +52,7 @@ final class CaseText {
                 found.standing(),
                 concerned.isEmpty()
                         ? Example.NO_TIME
-                        : timed.timeNanos(concerned.get(0).index()),
+                        : timed.timeNanos(concerned.getFirst().index()),
                 key < 0 ? text : text.replace("key " + key + ",", partitions.get(key) + ":"),
                 concerned.stream().map(operation -> describe(operation, key)).toList());
     }
@@ -96,6 +96,6 @@ final class CaseText {
     private static String listed(List<String> records) {
         return records.size() <= MAX_RECORDS
                 ? records.toString()
-                : records.size() + " records from " + records.get(0) + " to " + records.get(records.size() - 1);
+                : records.size() + " records from " + records.getFirst() + " to " + records.getLast();
     }
 }

@@ -82,7 +82,7 @@ final class LibraryRecords {
             } else if (write.role().isTransactional()
                     && !missing.isEmpty()
                     && missing.size() < write.records().size()) {
-                anomalies.add(ClientAnomaly.of(Violation.TORN, write, text(missing.get(0)) + " is missing"));
+                anomalies.add(ClientAnomaly.of(Violation.TORN, write, text(missing.getFirst()) + " is missing"));
             }
         }
     }
@@ -109,7 +109,7 @@ final class LibraryRecords {
     private void checkDelivery(Role consumer) {
         List<Delivery> missed = progress.undelivered(consumer);
         if (!missed.isEmpty()) {
-            String text = missed.size() + " records, the first of them " + text(missed.get(0));
+            String text = missed.size() + " records, the first of them " + text(missed.getFirst());
             anomalies.add(new ClientAnomaly(
                     Violation.UNDELIVERED, consumer, Finding.Example.NO_TIME, text, Optional.empty()));
         }
@@ -164,7 +164,7 @@ final class LibraryRecords {
     }
 
     private NavigableSet<Long> offsetsOf(int partition) {
-        return finalOffsets.computeIfAbsent(partition, unused -> new TreeSet<>());
+        return finalOffsets.computeIfAbsent(partition, _ -> new TreeSet<>());
     }
 
     private static String text(Delivery record) {

@@ -115,7 +115,7 @@ final class MirrorCheck {
             } else if (!originals.isEmpty()) {
                 if (!originals.contains(read)) {
                     (got.containsAll(originals) ? duplicated : moved)
-                            .add(example(reader + " got the record of " + place(originals.get(0)) + " as", read));
+                            .add(example(reader + " got the record of " + place(originals.getFirst()) + " as", read));
                 }
             } else if (!evidence.unplaced().contains(read.value()) || taken.contains(Place.of(read))) {
                 foreign.add(example(reader + " got", read));

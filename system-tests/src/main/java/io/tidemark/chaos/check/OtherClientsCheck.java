@@ -97,7 +97,7 @@ final class OtherClientsCheck {
         long resumedMs = resumed.isPresent()
                 ? Duration.ofNanos(resumed.getAsLong() - endNanos).toMillis()
                 : Outage.NEVER;
-        long lastNanos = progress.events().get(progress.events().size() - 1).timeNanos();
+        long lastNanos = progress.events().getLast().timeNanos();
         if (resumed.orElse(lastNanos) > dueNanos) {
             String lastError = progress.of(role, Kind.ERROR)
                     .reduce((earlier, later) -> later)
@@ -173,8 +173,7 @@ final class OtherClientsCheck {
                 anomaly.timeNanos(),
                 library + " " + anomaly.role() + ": " + anomaly.text(),
                 anomaly.excuse().stream().toList());
-        examples.computeIfAbsent(anomaly.violation(), unused -> new ArrayList<>())
-                .add(example);
+        examples.computeIfAbsent(anomaly.violation(), _ -> new ArrayList<>()).add(example);
     }
 
     private static long records(Stream<ClientEvent> events) {

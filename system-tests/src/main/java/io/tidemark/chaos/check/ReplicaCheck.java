@@ -81,7 +81,7 @@ final class ReplicaCheck {
             int known = damages.size();
             List<BatchMark> marks = read(broker, partition, cleanup);
             long start = Math.min(
-                    marks.isEmpty() ? highWatermark : marks.get(0).baseOffset(),
+                    marks.isEmpty() ? highWatermark : marks.getFirst().baseOffset(),
                     tier.map(ReplicaComparison.Replica::highWatermark).orElse(0L));
             // Replicas that all lack the same records would compare as equal. A bad batch is not told again as a gap.
             if (damages.size() == known) {

@@ -188,7 +188,7 @@ public final class RunCheck {
         counts.put("batches compared", checkReplicas(Map.of()));
         counts.putAll(checkSecurity());
         counts.putAll(checkVersions());
-        return counts;
+        return Collections.unmodifiableMap(counts);
     }
 
     private void checkHealth(long healedNanos) {

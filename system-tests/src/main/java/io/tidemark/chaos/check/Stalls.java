@@ -43,7 +43,7 @@ final class Stalls {
                     events.stream().filter(event -> event.library() == library).toList();
             Progress progress = new Progress(own);
             progress.of(Role.HARNESS, ClientEvent.Kind.FAULTS_ENDED).findFirst().ifPresent(ended -> {
-                long lastNanos = own.get(own.size() - 1).timeNanos();
+                long lastNanos = own.getLast().timeNanos();
                 for (Role role : Role.CLIENTS) {
                     long untilNanos =
                             progress.resumedNanos(role, ended.timeNanos()).orElse(lastNanos);

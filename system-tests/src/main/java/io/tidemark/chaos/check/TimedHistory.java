@@ -44,7 +44,7 @@ public final class TimedHistory {
             List<Step.Send> sends = sends(operation).toList();
             if (operation.action() instanceof Transfer transfer && !sends.isEmpty()) {
                 writes.add(new Write(
-                        sends.get(0).key(),
+                        sends.getFirst().key(),
                         transfer.mode().acks(),
                         operation.outcome(),
                         sends.size(),

@@ -150,7 +150,7 @@ final class TxnCheck {
 
     /** A poll must return exactly the final read's records from where it began to its last one. */
     private void checkAgrees(TxnEvent read) {
-        Delivery last = read.records().get(read.records().size() - 1);
+        Delivery last = read.records().getLast();
         List<Delivery> expected = List.copyOf(finalRead
                 .get(last.key())
                 .subMap(read.offset(), Math.max(read.offset(), last.offset() + 1))
@@ -226,7 +226,7 @@ final class TxnCheck {
 
     private static String text(TxnEvent txn) {
         return "the " + txn.type() + " transaction that begins with "
-                + txn.records().get(0).value();
+                + txn.records().getFirst().value();
     }
 
     private void report(Kind kind, TxnEvent event, String text) {

@@ -36,7 +36,7 @@ public final class UnavailabilityTable {
     private static List<String> row(List<Outage> all) {
         List<Outage> alone = all.stream().filter(Outage::alone).toList();
         return List.of(
-                all.get(0).nemesis(),
+                all.getFirst().nemesis(),
                 Integer.toString(all.size()),
                 quantile(all, Outage::nextAckMs, 0.5),
                 quantile(all, Outage::nextAckMs, 1),

@@ -214,8 +214,8 @@ public final class Cluster implements AutoCloseable {
         SortedMap<Integer, ClusterHealth.Statement> statements = new TreeMap<>();
         views.forEach(view -> statements.put(view.answeredBy(), new ClusterHealth.Statement.Said(view)));
         return views.size() == members.size()
-                && views.get(0).brokers().size() == members.size()
-                && ClusterHealth.of(views.get(0).brokers(), statements).isHealthy();
+                && views.getFirst().brokers().size() == members.size()
+                && ClusterHealth.of(views.getFirst().brokers(), statements).isHealthy();
     }
 
     /** Whether every broker has joined and every replica is in sync, whatever else is wrong. */
@@ -231,7 +231,7 @@ public final class Cluster implements AutoCloseable {
         Metadata view = view();
         List<TopicPartition> displaced = view.topics().values().stream()
                 .flatMap(topic -> topic.partitions().values().stream()
-                        .filter(state -> state.leader() != state.replicas().get(0))
+                        .filter(state -> state.leader() != state.replicas().getFirst())
                         .map(state -> new TopicPartition(topic.name(), state.partition())))
                 .toList();
         if (!displaced.isEmpty()) {

@@ -75,6 +75,6 @@ public record Distribution(Path home) {
     /** The newest one of the servers. A JVM ignores one that does not fit. */
     private Optional<File> archive() {
         File[] found = home.resolve("lib").toFile().listFiles((lib, name) -> name.matches("server-\\d+\\.jsa"));
-        return Stream.ofNullable(found).flatMap(Stream::of).max(Comparator.comparing(File::lastModified));
+        return Stream.ofNullable(found).flatMap(Stream::of).max(Comparator.comparingLong(File::lastModified));
     }
 }

@@ -33,7 +33,7 @@ public final class ZooKeeperBackup {
     public static ZooKeeperBackup take(Cluster cluster) {
         RunFolder folder = cluster.testbed().folder();
         Path archive = folder.root().resolve("zookeeper-backup");
-        copy(folder.data(cluster.plan().hosts(Host.Role.ZOOKEEPER).get(0)).resolve(DATA), archive);
+        copy(folder.data(cluster.plan().hosts(Host.Role.ZOOKEEPER).getFirst()).resolve(DATA), archive);
         return new ZooKeeperBackup(cluster, archive);
     }
 

@@ -185,7 +185,7 @@ public final class Disks implements AutoCloseable {
 
     private Optional<Path> oldestSealed(Host host, TopicPartition partition) {
         List<Path> segments = segments(logDirectory(host).resolve(partition.toString()));
-        return segments.size() < 2 ? Optional.empty() : Optional.of(segments.get(0));
+        return segments.size() < 2 ? Optional.empty() : Optional.of(segments.getFirst());
     }
 
     private Optional<Path> anySegment(Host host, RandomGenerator random) {

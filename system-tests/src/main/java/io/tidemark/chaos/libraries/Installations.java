@@ -27,7 +27,7 @@ public record Installations(Path python, Path cache) {
         requireSuccess(
                 Shell.quote(python) + " -c 'import confluent_kafka'",
                 python + " to have confluent_kafka: install python3-confluent-kafka, or name another with --python");
-        requireSuccess("node --version", "Node.js");
+        requireSuccess("node --version", "Node.js 26");
         for (String name : List.of(KAFKAJS, OLD_JAVA)) {
             if (!Files.exists(cache.resolve(name))) {
                 throw new IllegalArgumentException(

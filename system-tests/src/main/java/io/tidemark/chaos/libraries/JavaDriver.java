@@ -113,15 +113,15 @@ public final class JavaDriver {
         switch (command) {
             case "version" -> {}
             case "idempotent" -> createProducer("enable.idempotence", "true");
-            case "transactional" -> createProducer("transactional.id", arguments.get(0));
+            case "transactional" -> createProducer("transactional.id", arguments.getFirst());
             case "init" -> producer().initTransactions();
             case "begin" -> producer().beginTransaction();
-            case "send" -> send(Integer.parseInt(arguments.get(0)), arguments.subList(1, arguments.size()));
+            case "send" -> send(Integer.parseInt(arguments.getFirst()), arguments.subList(1, arguments.size()));
             case "commit" -> producer().commitTransaction();
             case "abort" -> producer().abortTransaction();
-            case "subscribe" -> createConsumer(arguments.get(0), true).subscribe(List.of(topic));
+            case "subscribe" -> createConsumer(arguments.getFirst(), true).subscribe(List.of(topic));
             case "assign" ->
-                createConsumer(arguments.get(0), false)
+                createConsumer(arguments.getFirst(), false)
                         .assign(arguments.stream().skip(1).map(this::partition).toList());
             case "poll" ->
                 consumer()

@@ -151,7 +151,7 @@ public final class OtherClients implements AutoCloseable {
                     role.isProducer() ? new ProducerRole(client) : new ConsumerRole(client),
                     journal.library() + " " + role);
             thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((unused, e) -> journal.add(role, Kind.FATAL, "the harness: " + e));
+            thread.setUncaughtExceptionHandler((_, e) -> journal.add(role, Kind.FATAL, "the harness: " + e));
             (role.isProducer() ? producers : consumers).add(thread);
             thread.start();
         }

@@ -92,14 +92,14 @@ public final class UndoJournal implements AutoCloseable {
             String started = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[START_TIME_FIELD];
             // The name sorts behind those of all changes, so it is run before them.
             Path entry = write("process", "pid=" + process.pid() + " started=" + started + "\n" + KILL);
-            var unused = process.onExit().thenRun(() -> forget(entry));
+            var _ = process.onExit().thenRun(() -> forget(entry));
         } catch (IOException ended) {
             process.destroyForcibly();
         }
     }
 
     private synchronized void forget(Path entry) {
-        var unused = entry.toFile().delete();
+        var _ = entry.toFile().delete();
     }
 
     private Path write(String kind, String script) {

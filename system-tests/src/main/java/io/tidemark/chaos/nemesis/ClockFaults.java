@@ -24,7 +24,7 @@ final class ClockFaults {
     /** Strikes first in its round, so that nothing else keeps the broker from catching up. */
     static Optional<ActiveFault> atStart(Strike strike) {
         Cluster cluster = strike.cluster();
-        Server server = cluster.server(strike.hosts().get(0));
+        Server server = cluster.server(strike.hosts().getFirst());
         server.stop();
         Optional<ActiveFault> fault = shift(strike, "starts off by ");
         server.release();
@@ -36,7 +36,7 @@ final class ClockFaults {
 
     private static Optional<ActiveFault> shift(Strike strike, String how) {
         Switches switches =
-                strike.cluster().testbed().disks().switches(strike.hosts().get(0));
+                strike.cluster().testbed().disks().switches(strike.hosts().getFirst());
         Duration offset = OFFSETS.get(strike.random().nextInt(OFFSETS.size()));
         switches.offsetMachineClock(offset);
         return ActiveFault.of(

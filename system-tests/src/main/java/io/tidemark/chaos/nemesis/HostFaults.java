@@ -27,7 +27,9 @@ final class HostFaults {
     private HostFaults() {}
 
     static Optional<ActiveFault> lose(Strike strike) {
-        return strike.cluster().lose(strike.hosts().get(0)) ? ActiveFault.momentary("lost for good") : Optional.empty();
+        return strike.cluster().lose(strike.hosts().getFirst())
+                ? ActiveFault.momentary("lost for good")
+                : Optional.empty();
     }
 
     static Optional<ActiveFault> join(Strike strike) {

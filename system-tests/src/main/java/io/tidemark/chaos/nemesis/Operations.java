@@ -56,7 +56,7 @@ final class Operations {
     static Optional<ActiveFault> transferLeader(Strike strike) {
         return strike.cluster()
                 .operate(admin -> admin.transferLeader(
-                        strike.partition(), strike.hosts().get(0).id()))
+                        strike.partition(), strike.hosts().getFirst().id()))
                 .flatMap(epoch -> ActiveFault.momentary("leads " + strike.partition() + " in epoch " + epoch));
     }
 
@@ -96,7 +96,7 @@ final class Operations {
                 .withTimes(new ProducerConfig.Times(Duration.ZERO, patience, patience, patience));
         try (Producer producer = Tidemark.producer(config, cluster.operator().tls())) {
             for (int partition = 0; partition < SCRATCH_PARTITIONS; partition++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord(topic, partition, null, null, ByteBuffer.allocate(1), List.of()));
             }
         } catch (TidemarkException notTaken) {
@@ -171,7 +171,7 @@ final class Operations {
     private static List<Integer> withoutOne(Strike strike, List<Integer> origin) {
         List<Integer> target = new ArrayList<>(origin);
         Collections.shuffle(target, strike.random());
-        target.remove(0);
+        target.removeFirst();
         strike.cluster().brokers().stream()
                 .map(Host::id)
                 .filter(id -> !origin.contains(id))

@@ -67,6 +67,6 @@ public enum Target {
                         .limit(1);
         };
         List<Host> found = meant.sorted(Comparator.comparingInt(Host::id)).toList();
-        return found.isEmpty() && this != NOBODY ? List.of(hosts.get(0)) : found;
+        return found.isEmpty() && this != NOBODY ? List.of(hosts.getFirst()) : found;
     }
 }

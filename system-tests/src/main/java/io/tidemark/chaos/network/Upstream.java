@@ -66,7 +66,7 @@ final class Upstream {
             socket.connect(address, PROBE_MS);
             if (awaitAnswer) {
                 socket.setSoTimeout(PROBE_MS);
-                var unused = socket.getInputStream().read();
+                var _ = socket.getInputStream().read();
             }
             return false;
         } catch (IOException e) {

@@ -101,7 +101,7 @@ final class Expectations {
                 .flatMap(sample -> sample.partition(key).stream())
                 .filter(state -> state.leader() >= 0 && state.leaderEpoch() > epoch)
                 .min(Comparator.comparingInt(Sample.Partition::leaderEpoch))
-                .filter(first -> first.leader() != fault.hosts().get(0).id())
+                .filter(first -> first.leader() != fault.hosts().getFirst().id())
                 .isPresent();
         return unless(passedOver, fault, "was not skipped in favour of an intact replica after leader epoch " + epoch);
     }
@@ -129,7 +129,7 @@ final class Expectations {
 
     /** What the struck broker's process of that time logged, so that one round's lines prove nothing for another. */
     private static String processLog(RunFolder folder, FaultSpan fault, long timeNanos) {
-        Host host = fault.hosts().get(0);
+        Host host = fault.hosts().getFirst();
         long earlier = folder.exits().stream()
                 .filter(exit -> exit.host().equals(host) && exit.timeNanos() < timeNanos)
                 .count();

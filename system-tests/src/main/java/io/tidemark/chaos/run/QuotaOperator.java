@@ -139,7 +139,7 @@ final class QuotaOperator implements AutoCloseable {
     /** A broker that does not respond adds nothing. */
     private void sample() {
         for (Endpoint broker : brokers) {
-            var unused = admin.describeUsage(broker).thenAccept(this::add);
+            var _ = admin.describeUsage(broker).thenAccept(this::add);
         }
     }
 

@@ -175,7 +175,7 @@ final class SchedulePlayer {
         List<TopicPartition> partitions = recording.info().workload().partitions();
         Host leader = Target.LEADER
                 .resolve(cluster.brokers(), atBeginning, partition, groups(), new Random(0))
-                .get(0);
+                .getFirst();
         Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
         boolean held = observer.awaitSamples(
                 samples -> condition.holds(new Condition.Evidence(

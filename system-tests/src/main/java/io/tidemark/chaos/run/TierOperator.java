@@ -48,7 +48,7 @@ final class TierOperator implements AutoCloseable {
                 tier("init").filter(done -> done.get("ready").getAsBoolean()).isPresent())) {
             throw new IllegalStateException("tier init failed: see " + tool.output("tier", "init", "err"));
         }
-        var unused = loop.scheduleEvery(LOOK_PERIOD, () -> partitions.forEach(this::recordEviction));
+        var _ = loop.scheduleEvery(LOOK_PERIOD, () -> partitions.forEach(this::recordEviction));
     }
 
     /**

@@ -75,10 +75,10 @@ final class RandomMix {
         int candidates = 0;
         for (Round round : rounds) {
             List<Fault> faults = new ArrayList<>(round.faults());
-            if (!faults.isEmpty() && mix(faults.get(0).nemesis(), Nemesis.STORE_KILL) && candidates++ % 2 == 0) {
+            if (!faults.isEmpty() && mix(faults.getFirst().nemesis(), Nemesis.STORE_KILL) && candidates++ % 2 == 0) {
                 Nemesis kind = kinds.get(candidates / 2 % kinds.size());
                 List<Target> targets = targets(kind);
-                Fault last = faults.get(faults.size() - 1);
+                Fault last = faults.getLast();
                 faults.add(new Fault(kind, targets.get(random.nextInt(targets.size())), last.fromMs(), last.untilMs()));
             }
             all.add(new Round(round.atMs(), round.fromHealth(), round.seed(), faults, round.waits()));

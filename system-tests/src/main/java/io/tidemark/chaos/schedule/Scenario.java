@@ -85,8 +85,7 @@ public enum Scenario {
     public Schedule schedule(
             long seed, Duration duration, List<Nemesis> nemeses, int recordsPerSecond, ClusterPlan cluster) {
         List<Round> rounds = isMix() ? RandomMix.draw(nemeses, seed, duration) : inTurn(script(nemeses), seed);
-        long durationMs =
-                isMix() ? duration.toMillis() : rounds.get(rounds.size() - 1).endMs();
+        long durationMs = isMix() ? duration.toMillis() : rounds.getLast().endMs();
         return new Schedule(
                 this,
                 seed,

@@ -85,7 +85,7 @@ public final class Outsiders implements AutoCloseable {
             Thread thread = new Thread(() -> keepVisiting(broker, sockets), "chaos-outsider-" + broker.id());
             thread.setDaemon(true);
             thread.setUncaughtExceptionHandler(
-                    (unused, e) -> recording.history().note(Recording.CLIENT_ERROR, List.of(e.toString())));
+                    (_, e) -> recording.history().note(Recording.CLIENT_ERROR, List.of(e.toString())));
             threads.add(thread);
         }
         threads.forEach(Thread::start);
@@ -203,8 +203,7 @@ public final class Outsiders implements AutoCloseable {
 
     private static ByteBuffer batch(String value) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, BATCH_BYTES, BATCH_BYTES);
-        var unused =
-                builder.tryAppend(new SystemClock().wallMs(), null, StandardCharsets.UTF_8.encode(value), List.of());
+        var _ = builder.tryAppend(new SystemClock().wallMs(), null, StandardCharsets.UTF_8.encode(value), List.of());
         return builder.build(ProducerStamp.NONE);
     }
 }

@@ -55,7 +55,7 @@ final class HttpMessage {
     }
 
     String firstLine() {
-        return head.get(0);
+        return head.getFirst();
     }
 
     String method() {

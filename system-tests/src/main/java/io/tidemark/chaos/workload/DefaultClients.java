@@ -127,7 +127,7 @@ public final class DefaultClients implements AutoCloseable {
         long sentNanos = recording.nowNanos();
         ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES).putLong(0, sentNanos);
         try {
-            var unused = producer.send(
+            var _ = producer.send(
                             new ProducerRecord(partition.topic(), partition.partition(), null, null, value, List.of()))
                     .thenRun(() -> progressed(DefaultClient.PRODUCER, partition, sentNanos));
         } catch (TidemarkException notTaken) {

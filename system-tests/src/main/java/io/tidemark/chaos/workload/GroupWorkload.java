@@ -14,6 +14,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -126,6 +127,6 @@ public final class GroupWorkload implements AutoCloseable {
             return Map.of();
         }
         journal.add("", result, offsets);
-        return offsets;
+        return Collections.unmodifiableMap(offsets);
     }
 }

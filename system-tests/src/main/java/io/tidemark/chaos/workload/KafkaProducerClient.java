@@ -39,7 +39,7 @@ final class KafkaProducerClient implements ProducerClient {
             TopicPartition partition, @Nullable ByteBuffer key, ByteBuffer value, Consumer<SendOutcome> outcome) {
         Thread caller = Thread.currentThread();
         try {
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(partition.topic(), partition.partition(), key, value),
                     (written, failure) -> outcome.accept(
                             failure == null

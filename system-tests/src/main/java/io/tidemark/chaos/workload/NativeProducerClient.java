@@ -40,7 +40,7 @@ final class NativeProducerClient implements ProducerClient {
     public void send(
             TopicPartition partition, @Nullable ByteBuffer key, ByteBuffer value, Consumer<SendOutcome> outcome) {
         try {
-            var unused = producer.trySend(
+            var _ = producer.trySend(
                     new ProducerRecord(partition.topic(), partition.partition(), null, key, value, List.of()),
                     (written, offset, failure) -> outcome.accept(SendOutcome.of(offset, failure)));
         } catch (TidemarkException notTaken) {

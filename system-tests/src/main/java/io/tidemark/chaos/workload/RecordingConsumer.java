@@ -132,7 +132,7 @@ final class RecordingConsumer implements AutoCloseable {
                 .collect(Collectors.groupingBy(record -> key(record.partition()), TreeMap::new, Collectors.toList()));
         List<ReadRecords> read = new ArrayList<>();
         byKey.forEach((key, given) -> {
-            Fetched last = given.get(given.size() - 1);
+            Fetched last = given.getLast();
             ledger.saw(key, last.offset());
             lastValues.put(key, last.value());
             read.add(ReadRecords.of(

@@ -186,7 +186,7 @@ public final class TxnProducer implements Runnable {
             String recordKey = Long.toString(mayCommit ? value : lastCommitted.getOrDefault(key, value));
             TopicPartition to = partitions.get(key);
             // A send that fails makes the commit fail.
-            var unused = producer.send(new ProducerRecord<>(to.topic(), to.partition(), recordKey, Payloads.of(value)));
+            var _ = producer.send(new ProducerRecord<>(to.topic(), to.partition(), recordKey, Payloads.of(value)));
         }
     }
 

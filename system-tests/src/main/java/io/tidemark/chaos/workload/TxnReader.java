@@ -132,7 +132,7 @@ public final class TxnReader implements Runnable {
                     .map(read -> new Delivery(key, read.offset(), Payloads.valueOf(read.value())))
                     .toList();
             recording.transactional(new TxnEvent(recording.nowNanos(), name, TxnType.READ, next[key], records, ""));
-            next[key] = records.get(records.size() - 1).offset() + 1;
+            next[key] = records.getLast().offset() + 1;
         }
         return !polled.isEmpty();
     }

@@ -101,11 +101,11 @@ final class CargoWriter {
             return;
         }
         Produce.Request request = new Produce.Request(Acks.ALL, (int) LIMIT.toMillis(), List.of(part));
-        var unused = leader.running().replication().produces().produce(request, results -> {
-            if (results.get(0).error() == ErrorCode.NONE) {
+        var _ = leader.running().replication().produces().produce(request, results -> {
+            if (results.getFirst().error() == ErrorCode.NONE) {
                 acknowledged++;
                 cluster.acknowledging(
-                        leader.id(), part.partition(), results.get(0).baseOffset(), value);
+                        leader.id(), part.partition(), results.getFirst().baseOffset(), value);
             }
         });
     }

@@ -132,7 +132,7 @@ final class MoveChecks implements ZkTree.Changes, Reassigner.Listener {
         stored.reassignments().forEach((id, moves) -> {
             List<StoredMove> old = before.reassignments().getOrDefault(id, List.of());
             if (old.isEmpty()) {
-                moves.get(0).duty().ifPresent(duty -> onStored(moves, duty, before));
+                moves.getFirst().duty().ifPresent(duty -> onStored(moves, duty, before));
             }
             moves.stream().filter(move -> move.isDone() && !old.contains(move)).forEach(this::onDone);
         });

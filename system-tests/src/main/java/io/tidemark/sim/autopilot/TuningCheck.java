@@ -74,7 +74,7 @@ final class TuningCheck {
                             .rate()
                     : 0;
             if (duty == Duty.LEADERS) {
-                traffic.merge(replicas.get(0), rate * (replicas.size() - 1), Long::sum);
+                traffic.merge(replicas.getFirst(), rate * (replicas.size() - 1), Long::sum);
             } else {
                 replicas.forEach(id -> traffic.merge(id, rate, Long::sum));
             }

@@ -152,7 +152,7 @@ final class Accountable {
             return;
         }
         if (!states.isEmpty()) {
-            PartitionState before = states.get(states.size() - 1);
+            PartitionState before = states.getLast();
             for (CommittedBatch entry : current.values()) {
                 move(entry, before, state);
                 settle(entry, Excuse.LOST_COPIES);

@@ -124,7 +124,7 @@ final class MarksInOrder implements Invariant {
         if (batches.isEmpty()) {
             return;
         }
-        int last = batches.get(batches.size() - 1).epoch();
+        int last = batches.getLast().epoch();
         if (view.role() != Role.NONE && last > view.leaderEpoch()) {
             throw violation("I10", mirror, "has a batch of epoch " + last + " in leader epoch " + view.leaderEpoch());
         }

@@ -263,9 +263,7 @@ public final class ReplicaMirror {
 
     /** First offset behind what the machine has. */
     public long end() {
-        return batches.isEmpty()
-                ? startOffset()
-                : batches.get(batches.size() - 1).lastOffset() + 1;
+        return batches.isEmpty() ? startOffset() : batches.getLast().lastOffset() + 1;
     }
 
     /** First offset behind the log, which may be greater than {@link #end()} when the last batches were cut or cleaned away. */

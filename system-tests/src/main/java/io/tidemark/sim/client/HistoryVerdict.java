@@ -20,9 +20,9 @@ public final class HistoryVerdict {
                 .filter(kind -> kind.kind() != AnomalyKind.NEVER_SUCCEEDED)
                 .findFirst()
                 .ifPresent(kind -> {
-                    throw new IllegalStateException(
-                            "history_" + kind.kind().label().replace('-', '_') + ": " + kind.badCount()
-                                    + " of them, such as " + kind.cases().get(0).facts());
+                    throw new IllegalStateException("history_"
+                            + kind.kind().label().replace('-', '_') + ": " + kind.badCount() + " of them, such as "
+                            + kind.cases().getFirst().facts());
                 });
     }
 }

@@ -213,7 +213,7 @@ final class ProducerActor {
             Send send = begun.sends().get(number);
             tally.sent(send.value());
             try {
-                var unused = by.producer()
+                var _ = by.producer()
                         .trySend(
                                 record(send),
                                 (partition, offset, failure) ->

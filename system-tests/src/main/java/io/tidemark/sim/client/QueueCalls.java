@@ -60,7 +60,7 @@ public final class QueueCalls implements GroupListener {
                 new SimNetwork.Route(MessageKind.GROUP, client, broker, HEARTBEAT_TIMEOUT),
                 reply -> {
                     if (broker.running().servesClients()) {
-                        var unused = serve(broker.running().api(), request, reply);
+                        var _ = serve(broker.running().api(), request, reply);
                     } else {
                         reply.accept(null);
                     }
@@ -143,7 +143,7 @@ public final class QueueCalls implements GroupListener {
         }
 
         private void watch(ProcessThreads threads, QueueStream watched) {
-            var unused = threads.schedule(HANG_UP, () -> {
+            var _ = threads.schedule(HANG_UP, () -> {
                 if (isClosed || !client.isAlive()) {
                     watched.end();
                 } else {

@@ -37,7 +37,7 @@ public record SendOutcome(Phase phase, long offset, String error) {
     static Phase together(List<SendOutcome> outcomes) {
         List<Phase> phases =
                 outcomes.stream().map(SendOutcome::phase).distinct().toList();
-        return phases.size() == 1 ? phases.get(0) : Phase.INFO;
+        return phases.size() == 1 ? phases.getFirst() : Phase.INFO;
     }
 
     /** The first reason that one of them has, or empty. */

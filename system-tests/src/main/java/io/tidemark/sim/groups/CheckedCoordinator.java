@@ -44,7 +44,7 @@ final class CheckedCoordinator implements GroupCoordinator {
 
     /** As when the client closes its connection. */
     void cancelAfter(Duration timeout, Cancellable call) {
-        var unused = server.schedule(timeout, call::cancel);
+        var _ = server.schedule(timeout, call::cancel);
     }
 
     private CommitOffsets stamp(CommitOffsets request) {

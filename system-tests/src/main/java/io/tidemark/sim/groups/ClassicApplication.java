@@ -173,7 +173,7 @@ final class ClassicApplication extends Application {
         int current = generation;
         send(token -> new GroupEvent.Heartbeat(token, group.name, me, current), response -> {
             mustJoin = isIncomplete() && ++incompleteTurns >= PATIENCE;
-            var unused = client.life.after(TURN, () -> commit(read(), this::next));
+            var _ = client.life.after(TURN, () -> commit(read(), this::next));
         });
     }
 
@@ -227,7 +227,7 @@ final class ClassicApplication extends Application {
         Consumer<Response> callback = response -> {
             if (response instanceof Failed failed) {
                 onError(failed.error());
-                var unused = client.life.after(BACKOFF, this::next);
+                var _ = client.life.after(BACKOFF, this::next);
             } else {
                 onSuccess.accept(response);
             }

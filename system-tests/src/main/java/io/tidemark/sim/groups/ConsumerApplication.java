@@ -45,7 +45,7 @@ final class ConsumerApplication extends Application implements GroupMember.Owner
     @Override
     void start() {
         subscribe();
-        var unused = client.life.threads().scheduleEvery(TURN, () -> client.life.soon(this::turn));
+        var _ = client.life.threads().scheduleEvery(TURN, () -> client.life.soon(this::turn));
     }
 
     private void subscribe() {
@@ -110,7 +110,7 @@ final class ConsumerApplication extends Application implements GroupMember.Owner
     @Override
     public void failed(TidemarkException failure) {
         note("fails: " + failure.getMessage());
-        var unused = client.life.after(TURN, this::subscribe);
+        var _ = client.life.after(TURN, this::subscribe);
     }
 
     @Override

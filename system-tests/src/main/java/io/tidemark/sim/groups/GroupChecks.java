@@ -89,7 +89,7 @@ final class GroupChecks {
     }
 
     GroupImage image() {
-        return images.get(images.size() - 1);
+        return images.getLast();
     }
 
     /** A disaster took committed records of the group, so its history does not tell what the coordinator must do. */

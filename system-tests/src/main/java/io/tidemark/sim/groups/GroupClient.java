@@ -52,7 +52,7 @@ final class GroupClient implements GroupListener {
                 TIMEOUT,
                 reply -> {
                     CheckedCoordinator checked = new CheckedCoordinator(broker, group.checks, number != heartbeats);
-                    var unused = methods(broker, checked)
+                    var _ = methods(broker, checked)
                             .call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
                 },
                 response);
@@ -68,7 +68,7 @@ final class GroupClient implements GroupListener {
         atCoordinator(
                 TIMEOUT,
                 (checked, reply) -> {
-                    var unused = checked.submit(request.apply(checked.newToken()), reply);
+                    var _ = checked.submit(request.apply(checked.newToken()), reply);
                 },
                 callback);
     }

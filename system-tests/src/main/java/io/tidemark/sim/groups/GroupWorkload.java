@@ -83,8 +83,7 @@ public final class GroupWorkload {
             SimGroup group = Objects.requireNonNull(groups.get(plan.group()));
             Application member = Application.of(plan, group);
             for (MemberPlan.Step step : plan.steps()) {
-                var unused =
-                        world.scheduler().schedule(Duration.ofMillis(step.atMs()), () -> member.take(step.action()));
+                var _ = world.scheduler().schedule(Duration.ofMillis(step.atMs()), () -> member.take(step.action()));
                 lastStepNs = Math.max(
                         lastStepNs, now() + Duration.ofMillis(step.atMs()).toNanos());
             }
@@ -108,7 +107,7 @@ public final class GroupWorkload {
         live.forEach(this::awaitStable);
         logs.forEach(OffsetsLog::noteReplicas);
         if (!live.isEmpty() && failsOver) {
-            failOver(live.get(0));
+            failOver(live.getFirst());
         } else if (rolls) {
             live.stream().filter(this::hasBothProtocols).findFirst().ifPresent(group -> roll(group, isAtRest));
         }
@@ -186,7 +185,7 @@ public final class GroupWorkload {
     private void roll(SimGroup group, BooleanSupplier isAtRest) {
         new QuietRoll(cluster, group).run(() -> awaitStable(group));
         if (cluster.leader(SimCluster.offsetsOf(group.name)).isPresent()) {
-            var unused = restartCoordinator(group);
+            var _ = restartCoordinator(group);
             cluster.await("the coordinator is back", isAtRest, Duration.ofMinutes(2));
         }
         awaitStable(group);

@@ -63,10 +63,10 @@ final class GuestChecks {
     /** What its last join owned. */
     private static int claimed(Value value) {
         if (value instanceof ConsumerMember member && member.guest() != null) {
-            return ClassicBytes.owned(member.guest().protocols().get(0).metadata());
+            return ClassicBytes.owned(member.guest().protocols().getFirst().metadata());
         }
         return value instanceof ClassicMember member
-                ? ClassicBytes.owned(member.protocols().get(0).metadata())
+                ? ClassicBytes.owned(member.protocols().getFirst().metadata())
                 : 0;
     }
 }

@@ -38,7 +38,7 @@ final class Observer {
     }
 
     void start() {
-        var unused = client.life.after(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MS)), this::turn);
+        var _ = client.life.after(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MS)), this::turn);
     }
 
     private void commitAsRemovedMembers() {
@@ -64,7 +64,7 @@ final class Observer {
             client.submit(token -> new Describe(token, group.name), response -> {
                 description = response;
                 describedNs = askedNs;
-                var unused = client.life.after(Application.TURN.dividedBy(2), this::turn);
+                var _ = client.life.after(Application.TURN.dividedBy(2), this::turn);
             });
             return;
         }

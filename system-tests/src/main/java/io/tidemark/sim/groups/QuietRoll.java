@@ -43,7 +43,7 @@ final class QuietRoll {
         int generation = group.checks.image().epoch();
         start(classic);
         if (random.oneIn(2)) {
-            var unused = cluster.world().runUntil(() -> group.checks.image().epoch() > generation, STEP_WITHIN);
+            var _ = cluster.world().runUntil(() -> group.checks.image().epoch() > generation, STEP_WITHIN);
         }
         earlier.forEach(member -> member.take(Action.PAUSE));
         cluster.world().run(Application.TURN.dividedBy(4));

@@ -132,13 +132,13 @@ final class ClientHistory {
             if (records.isEmpty()) {
                 return;
             }
-            if (next < 0 || mayHaveLostItsPlace(records.get(0).offset())) {
+            if (next < 0 || mayHaveLostItsPlace(records.getFirst().offset())) {
                 process = newProcess();
                 got.clear();
             }
             got.addAll(records);
             reads.add(new Read(process, log.partition().partition(), isolation, List.copyOf(records), tick()));
-            next = records.get(records.size() - 1).offset() + 1;
+            next = records.getLast().offset() + 1;
         }
 
         /**
@@ -167,7 +167,7 @@ final class ClientHistory {
     void judge(MissingRecords missing, List<RecordMark> finalRead, Counts counts) {
         int partition = missing.log().partition().partition();
         // Leaves room for the assignment.
-        var unused = tick();
+        var _ = tick();
         reads.add(new Read(newProcess(), partition, Isolation.READ_COMMITTED, List.copyOf(finalRead), tick()));
         PartitionHistory history = new PartitionHistory(
                 writes.stream().filter(write -> write.partition == partition).toList(),

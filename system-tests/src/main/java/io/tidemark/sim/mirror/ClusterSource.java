@@ -214,7 +214,7 @@ final class ClusterSource implements Source {
                         .map(current -> current.view().highWatermark())
                         .orElse(0L);
                 histories
-                        .get(0)
+                        .getFirst()
                         .trimmed(trouble == MirrorFault.Trouble.TRIM_ALL ? end : end * random.nextInt(100) / 100);
                 hasTrimmed(0);
             }
@@ -237,7 +237,7 @@ final class ClusterSource implements Source {
         }
         SimHost host = cluster.machine(leader.view().leader());
         Objects.requireNonNull(host.threads()).enter(() -> {
-            var unused = host.running()
+            var _ = host.running()
                     .replication()
                     .deletions()
                     .delete(new DeleteRecords.Request(partition, offset, TRIM_TIMEOUT_MS), result -> {});
@@ -251,10 +251,10 @@ final class ClusterSource implements Source {
         if (!cluster.checks().isAtRest()) {
             return false;
         }
-        if (histories.get(0).hasLost()) {
+        if (histories.getFirst().hasLost()) {
             cluster.currentLeader(SimCluster.PARTITION)
-                    .ifPresent(
-                            leader -> histories.get(0).endsAt(leader.log().end().offset()));
+                    .ifPresent(leader ->
+                            histories.getFirst().endsAt(leader.log().end().offset()));
         }
         return IntStream.range(0, histories.size()).allMatch(this::hasTrimmed);
     }

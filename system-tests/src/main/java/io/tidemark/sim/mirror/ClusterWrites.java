@@ -93,8 +93,8 @@ final class ClusterWrites implements Writable {
         Produce.Part part = new Produce.Part(partition, -1, batch.bytes(0, RecordBatch.NO_EPOCH));
         Produce.Request request =
                 new Produce.Request(acks, (int) TIMEOUT.toMillis() / 2, List.of(part), Produce.Origin.KAFKA);
-        var unused = host.running().api().produce().produce(Caller.ANONYMOUS, request, results -> {
-            Produce.Result result = results.get(0);
+        var _ = host.running().api().produce().produce(Caller.ANONYMOUS, request, results -> {
+            Produce.Result result = results.getFirst();
             counts.addIf(
                     mirror.isMirror() && result.error() == ErrorCode.NOT_ENOUGH_REPLICAS,
                     MirrorCoverage.REFUSED_WRITES);

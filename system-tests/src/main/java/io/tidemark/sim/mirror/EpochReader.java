@@ -189,7 +189,7 @@ final class EpochReader {
                 new FetchMessages.Request(-1, MAX_WAIT_MS, 1, MAX_BYTES, level, 0, -1, List.of(topic), List.of(), "");
         call(leader.call(FetchMessages.API, LAST_FETCH_BY_NAME, request, TIMEOUT), response -> {
             FetchMessages.PartitionResult result =
-                    response.responses().get(0).partitions().get(0);
+                    response.responses().getFirst().partitions().getFirst();
             if (result.errorCode() == KafkaError.NONE) {
                 counts.addIf(wasAhead && offset > result.highWatermark(), MirrorCoverage.POSITIONS_AHEAD);
                 take(result);
@@ -278,7 +278,7 @@ final class EpochReader {
     }
 
     private void afterPause(Runnable task) {
-        var unused = loop.schedule(Duration.ofMillis(threads.randomness().nextInt(LONGEST_PAUSE_MS)), task);
+        var _ = loop.schedule(Duration.ofMillis(threads.randomness().nextInt(LONGEST_PAUSE_MS)), task);
     }
 
     private <T> void call(CompletableFuture<T> future, Consumer<T> onValue) {

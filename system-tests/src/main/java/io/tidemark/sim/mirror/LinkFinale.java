@@ -37,7 +37,7 @@ final class LinkFinale {
         this.cluster = link.cluster();
         this.operator = operator;
         this.source = source;
-        this.log = link.logs().get(0);
+        this.log = link.logs().getFirst();
         this.consumer = new ScriptedConsumer(cluster, clients, log.partition());
     }
 

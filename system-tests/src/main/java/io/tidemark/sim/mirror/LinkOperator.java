@@ -87,7 +87,7 @@ final class LinkOperator {
     void start(SortedMap<String, String> configs, List<String> groups) {
         scope = new MirrorLink.Scope(
                 TOPICS, List.of(), groups, false, new TreeMap<>(), cluster.replicationFactor(), configs);
-        var unused = loop.scheduleEvery(TICK, this::tick);
+        var _ = loop.scheduleEvery(TICK, this::tick);
     }
 
     void stop() {
@@ -96,25 +96,25 @@ final class LinkOperator {
 
     /** Returns the task that ends what lasts. */
     Runnable act(MirrorFault.Action action) {
-        switch (action) {
+        return switch (action) {
             case PAUSE -> {
                 pauses++;
-                return () -> pauses--;
+                yield () -> pauses--;
             }
             case THROTTLE -> {
                 throttles++;
-                return () -> throttles--;
+                yield () -> throttles--;
             }
             case PROMOTE, FAILOVER -> {
                 cutOver = cutOver == null ? action : cutOver;
-                return () -> {};
+                yield () -> {};
             }
             case DELAY_SWITCH -> {
                 delaysSwitch = true;
-                return () -> {};
+                yield () -> {};
             }
             default -> throw new IllegalArgumentException(action + " is for the workload");
-        }
+        };
     }
 
     boolean cutsOver() {
@@ -200,7 +200,7 @@ final class LinkOperator {
 
     /** A plan can leave a broker drained, and a new partition then finds too few. */
     void undrain() {
-        var unused = new Reassigner(cluster).undrainKnown();
+        var _ = new Reassigner(cluster).undrainKnown();
     }
 
     private Optional<MirrorChange> nextChange() {

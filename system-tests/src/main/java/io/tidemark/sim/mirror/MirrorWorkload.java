@@ -180,7 +180,7 @@ public final class MirrorWorkload {
                 () -> link.wasSwitched() ? target.get() : writes,
                 this::checkNewId,
                 history));
-        CopiedLog first = link.logs().get(0);
+        CopiedLog first = link.logs().getFirst();
         for (Isolation isolation : Isolation.values()) {
             int id = FIRST_READER + readerStops.size();
             EpochReader reader = new EpochReader(
@@ -244,7 +244,7 @@ public final class MirrorWorkload {
         if (link.wasSwitched()) {
             task.run();
         } else {
-            var unused = cluster.world().scheduler().schedule(TIMES.tick(), () -> onceSwitched(task));
+            var _ = cluster.world().scheduler().schedule(TIMES.tick(), () -> onceSwitched(task));
         }
     }
 
@@ -342,7 +342,7 @@ public final class MirrorWorkload {
         Runnable restart = old.strike(Trouble.CRASH);
         cluster.run(Duration.ofMillis(random.nextInt(LONGEST_STEP_MS)));
         restart.run();
-        var unused = returning.act(MirrorFault.Action.PROMOTE);
+        var _ = returning.act(MirrorFault.Action.PROMOTE);
         cluster.run(Duration.ofMillis(random.nextInt(LONGEST_STEP_MS)));
         producers.forEach(MovingProducer::stop);
         settle(back, returning, () -> false);

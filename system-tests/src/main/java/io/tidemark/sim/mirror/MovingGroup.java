@@ -119,7 +119,7 @@ final class MovingGroup {
     }
 
     private boolean isOffsetOutOfReach() {
-        CopiedLog log = link.logs().get(0);
+        CopiedLog log = link.logs().getFirst();
         return log.state().mode() == MirrorState.Mode.STOPPED
                 || log.history().wasDeleted()
                 || log.history().hasLostBelow(atSource.committed().orElseThrow().offset());
@@ -132,9 +132,9 @@ final class MovingGroup {
     }
 
     private void consumeAtSource() {
-        List<SourceHistory.Batch> log = link.source().histories().get(0).current();
+        List<SourceHistory.Batch> log = link.source().histories().getFirst().current();
         if (atSource.hasMember() && !log.isEmpty()) {
-            BatchMark last = log.get(log.size() - 1).mark;
+            BatchMark last = log.getLast().mark;
             atSource.commits().add(new Commit(last.lastOffset() + 1, last.epoch()));
         }
         if (atSource.hasMember()) {
@@ -149,7 +149,7 @@ final class MovingGroup {
         }
         var request = new FindCoordinatorMessages.Request(0, List.of(SourceGroup.NAME));
         call(brokers.callAny(FindCoordinatorMessages.API, request), response -> {
-            FindCoordinatorMessages.Coordinator found = response.coordinators().get(0);
+            FindCoordinatorMessages.Coordinator found = response.coordinators().getFirst();
             if (found.errorCode() == KafkaError.NONE) {
                 call(brokers.shared(found.nodeId()), this::stepAt);
             } else {
@@ -193,7 +193,8 @@ final class MovingGroup {
                 Source.TOPIC, Absent.TOPIC_ID, List.of(new OffsetCommitMessages.Partition(0, 0, -1, OWN)));
         var request = new OffsetCommitMessages.Request(SourceGroup.NAME, -1, "", null, -1, List.of(topic));
         call(coordinator.call(OffsetCommitMessages.API, LAST_WITH_NAMES, request, TIMEOUT), response -> {
-            KafkaError error = response.topics().get(0).partitions().get(0).errorCode();
+            KafkaError error =
+                    response.topics().getFirst().partitions().getFirst().errorCode();
             cluster.world().note(() -> "the group commits here: " + error);
             if (error == KafkaError.NONE) {
                 phase = Phase.COMMITTED;
@@ -242,7 +243,7 @@ final class MovingGroup {
     }
 
     private boolean mayResumeElsewhere(long offsetAtSource) {
-        CopiedLog log = link.logs().get(0);
+        CopiedLog log = link.logs().getFirst();
         return log.excuses(Excuse.MOVED_BY_FAILOVER, operator.mayHaveFailedOver())
                 || log.excuses(Excuse.OFFSET_OUT_OF_REACH, !log.isSoundPosition(offsetAtSource))
                 || !areOffsetsKept();
@@ -276,7 +277,7 @@ final class MovingGroup {
     }
 
     private void afterPause(Runnable task) {
-        var unused = loop.schedule(Duration.ofMillis(1L + threads.randomness().nextInt(LONGEST_PAUSE_MS)), task);
+        var _ = loop.schedule(Duration.ofMillis(1L + threads.randomness().nextInt(LONGEST_PAUSE_MS)), task);
     }
 
     private <T> void call(CompletableFuture<T> future, Consumer<T> onValue) {

@@ -96,7 +96,7 @@ final class MovingProducer {
     }
 
     private void pause() {
-        var unused = world.scheduler().schedule(Duration.ofMillis(1L + random.nextInt(LONGEST_PAUSE_MS)), this::step);
+        var _ = world.scheduler().schedule(Duration.ofMillis(1L + random.nextInt(LONGEST_PAUSE_MS)), this::step);
     }
 
     private void step() {

@@ -82,6 +82,6 @@ final class NativeReader {
         } catch (TidemarkException e) {
             rewind();
         }
-        var unused = life.after(Duration.ofMillis(life.threads().randomness().nextInt(LONGEST_PAUSE_MS)), this::poll);
+        var _ = life.after(Duration.ofMillis(life.threads().randomness().nextInt(LONGEST_PAUSE_MS)), this::poll);
     }
 }

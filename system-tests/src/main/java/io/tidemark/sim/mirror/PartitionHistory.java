@@ -104,7 +104,7 @@ final class PartitionHistory {
         List<Operation> operations = new ArrayList<>();
         writes.forEach(write -> operations.add(send(write)));
         reads.forEach(read -> operations.add(poll(read)));
-        Read last = reads.get(reads.size() - 1);
+        Read last = reads.getLast();
         Action assignment =
                 new Action.Assignment(Action.Via.ASSIGN, List.of(last.partition()), Action.Start.FINAL_READ);
         operations.add(new Operation(last.process(), Phase.OK, last.at() - 2, last.at() - 1, assignment));

@@ -55,7 +55,7 @@ final class ScriptedConsumer {
                 await(() -> brokers.shared(cluster.leader(partition).orElseThrow()));
         FetchMessages.Response response =
                 await(() -> leader.call(FetchMessages.API, LAST_FETCH_BY_NAME, request, TIMEOUT));
-        return response.responses().get(0).partitions().get(0).errorCode();
+        return response.responses().getFirst().partitions().getFirst().errorCode();
     }
 
     void commit(long offset) {
@@ -64,10 +64,10 @@ final class ScriptedConsumer {
                 Absent.TOPIC_ID,
                 List.of(new OffsetCommitMessages.Partition(partition.partition(), offset, -1, "")));
         var request = new OffsetCommitMessages.Request(GROUP, -1, "", null, -1, List.of(topic));
-        var unused = atCoordinator(
+        var _ = atCoordinator(
                 OffsetCommitMessages.API,
                 request,
-                response -> response.topics().get(0).partitions().get(0).errorCode() == KafkaError.NONE);
+                response -> response.topics().getFirst().partitions().getFirst().errorCode() == KafkaError.NONE);
     }
 
     long committed() {
@@ -77,8 +77,14 @@ final class ScriptedConsumer {
         OffsetFetchMessages.Response found = atCoordinator(
                 OffsetFetchMessages.API,
                 request,
-                response -> response.groups().get(0).errorCode() == KafkaError.NONE);
-        return found.groups().get(0).topics().get(0).partitions().get(0).committedOffset();
+                response -> response.groups().getFirst().errorCode() == KafkaError.NONE);
+        return found.groups()
+                .getFirst()
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .committedOffset();
     }
 
     private <Q, R> R atCoordinator(Api<Q, R> api, Q request, Predicate<R> isServed) {
@@ -87,7 +93,7 @@ final class ScriptedConsumer {
             FindCoordinatorMessages.Coordinator found = await(
                             () -> brokers.callAny(FindCoordinatorMessages.API, search))
                     .coordinators()
-                    .get(0);
+                    .getFirst();
             if (found.errorCode() == KafkaError.NONE) {
                 SourceConnection coordinator = await(() -> brokers.shared(found.nodeId()));
                 R response = await(() -> coordinator.call(api, LAST_OFFSETS_BY_NAME, request, TIMEOUT));
@@ -106,6 +112,6 @@ final class ScriptedConsumer {
             throw failure;
         }));
         cluster.await("a broker responds", () -> !results.isEmpty(), MirrorWorkload.STARTED);
-        return results.get(0);
+        return results.getFirst();
     }
 }

@@ -20,7 +20,7 @@ public final class SourceGroup {
 
     /** Empty while the group does not exist. */
     public Optional<Commit> committed() {
-        return commits.isEmpty() ? Optional.empty() : Optional.of(commits.get(commits.size() - 1));
+        return commits.isEmpty() ? Optional.empty() : Optional.of(commits.getLast());
     }
 
     /** In the order in which they were made. */

@@ -287,6 +287,6 @@ public final class SourceHistory {
     }
 
     private Life life() {
-        return lives.get(lives.size() - 1);
+        return lives.getLast();
     }
 }

@@ -23,7 +23,7 @@ final class UncopiedSetting {
     void begin() {
         boolean isReadable = link.cluster().world().fork("uncopied setting").oneIn(2);
         source.keepAllBy(isReadable ? Optional.of(link.isTiered() ? "compact" : "none") : Optional.empty());
-        var unused = operator.act(MirrorFault.Action.PROMOTE);
+        var _ = operator.act(MirrorFault.Action.PROMOTE);
         link.cluster().world().afterEach(() -> {
             if (operator.hasPromoted()) {
                 throw MirrorRule.M3.violation(
@@ -40,7 +40,7 @@ final class UncopiedSetting {
         link.cluster().run(MirrorWorkload.TIMES.sync().multipliedBy(ROUNDS));
         if (link.followsItsSource()) {
             link.counts().add(MirrorCoverage.UNPROTECTED_FAILOVERS);
-            var unused = source.network().cut();
+            var _ = source.network().cut();
             operator.failOverInstead();
         }
     }

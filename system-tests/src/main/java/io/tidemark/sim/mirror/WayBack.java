@@ -72,7 +72,7 @@ final class WayBack {
                     throw failure;
                 }));
         old.cluster().await("the other cluster describes its takeover", () -> !found.isEmpty(), MirrorWorkload.STARTED);
-        return found.get(0).topic(Source.TOPIC);
+        return found.getFirst().topic(Source.TOPIC);
     }
 
     private static Reversal.Epochs epochsOf(ClusterSource side) {

@@ -45,7 +45,7 @@ record Draw(SeededRandomness chance, ClusterShape shape) {
                 machines.add(new Target.Host(id));
             }
         }
-        return machines;
+        return List.copyOf(machines);
     }
 
     int permille() {

@@ -130,7 +130,7 @@ final class GroupMix {
     private static TimedFault repeatFirstHeartbeats(MemberPlan member) {
         Link link = new Link(new Target.Host(member.id()), COORDINATOR);
         return new TimedFault(
-                member.steps().get(0).atMs(),
+                member.steps().getFirst().atMs(),
                 new NetworkFault.Duplicate(link, 1_000, LONGEST_DELAY_MS, LONGEST_DELAY_MS));
     }
 

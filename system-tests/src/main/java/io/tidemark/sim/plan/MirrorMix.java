@@ -123,7 +123,7 @@ final class MirrorMix {
             added.add(new TimedFault(moment(), new MirrorFault.OfLink(Action.MOVE_GROUP, draw.between(1, 500))));
         }
         if (switches) {
-            int atMs = Math.max(moment(), moment());
+            int atMs = lateMoment();
             Action action = random.oneIn(3) ? Action.FAILOVER : Action.PROMOTE;
             if (random.oneIn(3)) {
                 atMs /= 2;
@@ -154,6 +154,12 @@ final class MirrorMix {
         if (promotion.isPresent() && random.oneIn(3)) {
             added.add(new TimedFault(promotion.get().atMs(), new MirrorFault.OfLink(Action.DELAY_SWITCH, 0)));
         }
+    }
+
+    /** The later of two draws. */
+    private int lateMoment() {
+        int first = moment();
+        return Math.max(first, moment());
     }
 
     private int moment() {

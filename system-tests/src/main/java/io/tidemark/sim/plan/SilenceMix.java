@@ -56,9 +56,8 @@ final class SilenceMix {
     private static SimPlan alone(SimPlan plan, Draw draw) {
         ClusterShape shape = plan.shape();
         List<TimedFault> all = new ArrayList<>(opening(draw, shape.brokers()));
-        boolean hangs = all.get(0).fault() instanceof ProcessFault.Hang;
-        long aloneMs =
-                Math.max(FIRST_AT_MS + 3L * LIMIT_MS, all.get(all.size() - 1).atMs() + LASTS_MS);
+        boolean hangs = all.getFirst().fault() instanceof ProcessFault.Hang;
+        long aloneMs = Math.max(FIRST_AT_MS + 3L * LIMIT_MS, all.getLast().atMs() + LASTS_MS);
         plan.faults().forEach(timed -> all.add(new TimedFault(timed.atMs() + aloneMs, timed.fault())));
         ClusterShape.Times times = new ClusterShape.Times(
                 3 * LIMIT_MS,

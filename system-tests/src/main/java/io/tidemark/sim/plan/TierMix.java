@@ -155,7 +155,7 @@ final class TierMix {
             offAndOn(TierFault.Change.DISABLE, TierFault.Change.ENABLE);
         }
         if (random.oneIn(6)) {
-            add(Math.max(moment(), moment()), TierFault.Change.DELETE);
+            add(lateMoment(), TierFault.Change.DELETE);
         }
     }
 
@@ -165,7 +165,7 @@ final class TierMix {
         if (!random.oneIn(3) || has(ZooKeeperFault.Restore.class)) {
             return;
         }
-        int atMs = Math.max(moment(), moment());
+        int atMs = lateMoment();
         int lastsMs = draw.between(50, 600);
         if (!random.oneIn(3)) {
             add(atMs, new TierFault.Outage(SimStore.Outage.DOWN, Optional.empty(), lastsMs));
@@ -183,6 +183,12 @@ final class TierMix {
             atMs += draw.between(20, 400);
             add(atMs, on);
         }
+    }
+
+    /** The later of two draws. */
+    private int lateMoment() {
+        int first = moment();
+        return Math.max(first, moment());
     }
 
     /** The first fault of a plan with monitoring may have to be alone. */

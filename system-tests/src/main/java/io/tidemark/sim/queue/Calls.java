@@ -42,7 +42,7 @@ record Calls(SimCluster cluster, ProcessThreads from) {
                 leaderOf(SimQueue.SHARD),
                 (host, reply) -> {
                     GroupApi groups = host.running().api().groups();
-                    var unused = groups.call(Caller.ANONYMOUS, request.apply(groups.newToken()), reply);
+                    var _ = groups.call(Caller.ANONYMOUS, request.apply(groups.newToken()), reply);
                 },
                 callback);
     }
@@ -59,12 +59,12 @@ record Calls(SimCluster cluster, ProcessThreads from) {
                     List<Produce.Part> parts =
                             List.of(new Produce.Part(partition, -1, batch.build(ProducerStamp.NONE)));
                     Consumer<ErrorCode> checked = host.afterChecks(reply);
-                    var unused = host.running()
+                    var _ = host.running()
                             .replication()
                             .produces()
                             .produce(
                                     new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, parts),
-                                    results -> checked.accept(results.get(0).error()));
+                                    results -> checked.accept(results.getFirst().error()));
                 },
                 error -> callback.accept(Objects.requireNonNullElse(error, ErrorCode.REQUEST_TIMED_OUT)));
     }

@@ -128,11 +128,7 @@ final class DeliveryChecks {
                         .anyMatch(held -> held.isSeen
                                 && held.exchange.member().equals(refused.member())
                                 && isLockedThroughout(history, held, refused)));
-        require(
-                !holdsAll,
-                QueueRule.W3,
-                histories.get(histories.size() - 1),
-                () -> "the holder " + refused + " is refused");
+        require(!holdsAll, QueueRule.W3, histories.getLast(), () -> "the holder " + refused + " is refused");
     }
 
     private boolean isLockedThroughout(OffsetHistory history, Delivery held, Exchange other) {

@@ -138,7 +138,7 @@ final class KafkaSession {
     private void serve(Connection used, SharePort.Request request, Consumer<Received> reply) {
         CheckedPort port = new CheckedPort(worker.queue, worker.checks, broker);
         used.port = port;
-        var unused = port.exchange(Caller.ANONYMOUS, request, result -> {
+        var _ = port.exchange(Caller.ANONYMOUS, request, result -> {
             List<Piece> pieces = result.partitions().stream()
                     .map(part -> new Piece(
                             part.partition(),
@@ -170,7 +170,7 @@ final class KafkaSession {
         CheckedPort port = closed.port;
         connection = new Connection();
         if (port != null) {
-            var unused = port.server.schedule(
+            var _ = port.server.schedule(
                     Duration.ofMillis(worker.random.nextInt(LATEST_HANG_UP_MS)), () -> port.onClosed(closed));
         }
     }

@@ -84,7 +84,7 @@ final class QueueOperator {
     }
 
     private void after(int delayMs, Runnable task) {
-        var unused = life.after(Duration.ofMillis(delayMs), () -> {
+        var _ = life.after(Duration.ofMillis(delayMs), () -> {
             if (!queue.isHealed) {
                 task.run();
             }

@@ -39,8 +39,7 @@ record WakeProbe(SimQueue queue, QueueChecks checks, SimHost leader) {
         if (acquired(waiting).isPresent()) {
             queue.count(QueueCoverage.WAKES);
             checks.of(SimQueue.JOBS).deliveries.at(offset).deliveries.forEach(each -> each.isDecided = true);
-            var unused =
-                    await(send(SECOND, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.ACCEPT))));
+            var _ = await(send(SECOND, 1, List.of(new Acknowledgement(offset, offset, Acknowledgement.Type.ACCEPT))));
         } else if (isReleased && !checks.unanswered().isEmpty()) {
             throw QueueRule.W8.violation(
                     "a fetch goes on waiting after the release of offset " + offset + " of " + SimQueue.JOBS);
@@ -60,7 +59,7 @@ record WakeProbe(SimQueue queue, QueueChecks checks, SimHost leader) {
         List<SharePort.Result> results = new ArrayList<>();
         if (leader.process() != null) {
             CheckedPort port = new CheckedPort(queue, checks, leader);
-            var unused = port.server.schedule(
+            var _ = port.server.schedule(
                     Duration.ofMillis(epoch),
                     () -> port.exchange(Caller.ANONYMOUS, request, result -> {
                         result.release().run();
@@ -79,7 +78,7 @@ record WakeProbe(SimQueue queue, QueueChecks checks, SimHost leader) {
 
     private Stream<SharePort.Part> await(List<SharePort.Result> results) {
         return queue.cluster.world().runUntil(() -> !results.isEmpty(), PATIENCE)
-                ? results.get(0).partitions().stream()
+                ? results.getFirst().partitions().stream()
                 : Stream.empty();
     }
 }

@@ -87,6 +87,6 @@ abstract class Worker {
     }
 
     final void after(int delayMs, Runnable task) {
-        var unused = life.after(Duration.ofMillis(delayMs), task);
+        var _ = life.after(Duration.ofMillis(delayMs), task);
     }
 }

@@ -2,7 +2,6 @@ package io.tidemark.sim.quota;
 
 import io.tidemark.model.Principal;
 import io.tidemark.model.QuotaKey;
-import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.produce.Produce;
@@ -41,7 +40,7 @@ public final class ClientConnection {
     /** Called in the broker's process. */
     public void produce(Produce.Request request, ObjIntConsumer<List<Produce.Result>> callback) {
         if (!quotas.isOn()) {
-            var unused = broker.running()
+            var _ = broker.running()
                     .api()
                     .produce()
                     .produce(Caller.ANONYMOUS, request, results -> callback.accept(results, 0));
@@ -52,7 +51,7 @@ public final class ClientConnection {
             at.meter.count(request.parts().stream()
                     .mapToLong(part -> part.batches().remaining())
                     .sum());
-            var unused = at.process
+            var _ = at.process
                     .api()
                     .produce()
                     .produce(at.caller, request, results -> callback.accept(results, at.tellThrottleMs()));
@@ -63,7 +62,7 @@ public final class ClientConnection {
     /** Called in the broker's process. */
     public void fetch(ConsumerFetch.Request request, ObjIntConsumer<List<ConsumerFetch.Result>> callback) {
         if (!quotas.isOn()) {
-            var unused = broker.running()
+            var _ = broker.running()
                     .api()
                     .fetch()
                     .fetch(Caller.ANONYMOUS, request, results -> callback.accept(results, 0));
@@ -71,7 +70,7 @@ public final class ClientConnection {
         }
         enqueue(Throttle.Kind.FETCH, QuotaKey.CONSUMER_BYTE_RATE, at -> {
             double rate = at.meter.start();
-            var unused = at.process.api().fetch().fetch(at.caller, request, results -> {
+            var _ = at.process.api().fetch().fetch(at.caller, request, results -> {
                 count(results, at.meter, rate);
                 callback.accept(results, at.tellThrottleMs());
             });
@@ -96,7 +95,7 @@ public final class ClientConnection {
         int batches = 0;
         for (ConsumerFetch.Result result : results) {
             bytes += result.batches().remaining();
-            for (RecordBatch unused : RecordBatches.of(result.batches().duplicate())) {
+            for (var _ : RecordBatches.of(result.batches().duplicate())) {
                 batches++;
             }
         }
@@ -143,7 +142,7 @@ public final class ClientConnection {
                 } else {
                     isHeld = true;
                     quotas.holding(broker, caller.clientId(), kind, wait);
-                    var unused = threads.schedule(wait, this::resume);
+                    var _ = threads.schedule(wait, this::resume);
                 }
             }
         }

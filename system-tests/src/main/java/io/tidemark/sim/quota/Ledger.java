@@ -49,7 +49,7 @@ final class Ledger {
         }
         debtsNs.merge(size, owedNs, Double::sum);
         double afterNs = Math.min(MAX_DEBT_NS, beforeNs + owedNs);
-        debtsNs.replaceAll((unused, debtNs) -> debtNs * afterNs / (beforeNs + owedNs));
+        debtsNs.replaceAll((_, debtNs) -> debtNs * afterNs / (beforeNs + owedNs));
         double stretch = Math.min(MAX_STRETCH, MAX_DEBT_NS / (MAX_DEBT_NS - afterNs));
         return Math.min(afterNs, stretch * timeToPayNs(debtsNs.getOrDefault(size, 0.0)));
     }

@@ -124,7 +124,7 @@ final class QuotaCheck {
         }
 
         private Ledger ledger(Account account) {
-            return ledgers.computeIfAbsent(account, unused -> new Ledger(clock.monotonicNs()));
+            return ledgers.computeIfAbsent(account, _ -> new Ledger(clock.monotonicNs()));
         }
 
         private Optional<Account> account() {

@@ -54,9 +54,9 @@ public final class SimQuotas {
         }
         world.afterEach(this::afterEvent);
         for (QuotaStep step : steps) {
-            var unused = world.scheduler().schedule(Duration.ofMillis(step.atMs()), () -> want(step));
+            var _ = world.scheduler().schedule(Duration.ofMillis(step.atMs()), () -> want(step));
         }
-        var unused = world.scheduler().scheduleEvery(RETRY, this::alter);
+        var _ = world.scheduler().scheduleEvery(RETRY, this::alter);
     }
 
     /** Whether each process that listens has the quotas that the operator wants. */
@@ -89,7 +89,7 @@ public final class SimQuotas {
     /** Violations are thrown here, where no broker's code can catch them. */
     private void afterEvent() {
         if (!violations.isEmpty()) {
-            throw violations.get(0);
+            throw violations.getFirst();
         }
         for (SimHost host : hosts) {
             if (host.process() != null) {

@@ -83,7 +83,7 @@ final class AbsenceFinale {
         List<Integer> followers =
                 state.replicas().stream().filter(id -> id != leader).toList();
         switch (finale) {
-            case SMALL_HEAP -> leadWithoutMemory(partition, followers.get(0));
+            case SMALL_HEAP -> leadWithoutMemory(partition, followers.getFirst());
             case STALLED_COPY -> stallInTransaction();
             case ALL_OUTDATED -> returnTogether(followers);
             case CORRUPT_LEADER -> returnToCorruptLeader(leader, followers);
@@ -115,20 +115,20 @@ final class AbsenceFinale {
                 .limit(1)
                 .toList();
         setMinIsr(1);
-        stop(copier.get(0));
+        stop(copier.getFirst());
         SpentTransaction transaction = SpentTransaction.write(cluster, workload);
         forgetDeletion();
-        cluster.machine(copier.get(0)).configure("replica.fetch.max.bytes", 1);
-        cluster.start(copier.get(0));
+        cluster.machine(copier.getFirst()).configure("replica.fetch.max.bytes", 1);
+        cluster.start(copier.getFirst());
         cluster.await("the copy is inside the transaction", () -> isInTransaction(copier), LIMIT);
-        MessageGate fetches = cluster.network().hold(MessageKind.FETCH, copier.get(0), leader);
+        MessageGate fetches = cluster.network().hold(MessageKind.FETCH, copier.getFirst(), leader);
         repeat(transaction::supersede, "the marker is removed", transaction::isForgotten);
         fetches.release();
         awaitRest();
         if (isInTransaction(copier)) {
             throw new Violation(
                     "CopyHasMarkers",
-                    "I27: broker " + copier.get(0) + " is in sync, and has missed a marker of " + KEYS);
+                    "I27: broker " + copier.getFirst() + " is in sync, and has missed a marker of " + KEYS);
         }
         cluster.checks().compareReplicas();
     }
@@ -167,7 +167,7 @@ final class AbsenceFinale {
         Log log = cluster.currentLeader(KEYS).orElseThrow().log();
         // The bit must not be in a segment that the cleaner is about to replace.
         cluster.run(WATCHED);
-        var unused = cluster.flipBit(leader, KEYS);
+        var _ = cluster.flipBit(leader, KEYS);
         repeat(
                 () -> cluster.checks().reread(KEYS, leader),
                 "the leader knows its log to be corrupt",
@@ -203,7 +203,7 @@ final class AbsenceFinale {
         while (!running.isEmpty()) {
             workload.put(NAME);
             cluster.run(STEP);
-            stop(running.remove(chance.nextInt(running.size())));
+            stop(running.remove(/* index */ chance.nextInt(running.size())));
         }
         forgetDeletion();
         return longestOf(followers);

@@ -307,24 +307,24 @@ final class FaultStriker {
     }
 
     private void onZooKeeper(ZooKeeperFault fault) {
-        if (fault instanceof ZooKeeperFault.Cut cut) {
-            running(cut.who(), id -> {
-                cuts++;
-                lasting(fault, levers.cutFromZooKeeper(id));
-            });
-        } else if (fault instanceof ZooKeeperFault.CutReplies cut) {
-            running(cut.who(), id -> {
-                cuts++;
-                lasting(fault, levers.cutZooKeeperReplies(id));
-            });
-        } else if (fault instanceof ZooKeeperFault.LoseReply lose) {
-            once(lose.who(), cluster::loseZooKeeperReply);
-        } else if (fault instanceof ZooKeeperFault.Expire expire) {
-            once(expire.who(), cluster::expireSession);
-        } else {
-            others++;
-            cluster.brokerIds().forEach(backups.witnesses()::strikes);
-            onEnsemble(fault);
+        switch (fault) {
+            case ZooKeeperFault.Cut cut ->
+                running(cut.who(), id -> {
+                    cuts++;
+                    lasting(fault, levers.cutFromZooKeeper(id));
+                });
+            case ZooKeeperFault.CutReplies cut ->
+                running(cut.who(), id -> {
+                    cuts++;
+                    lasting(fault, levers.cutZooKeeperReplies(id));
+                });
+            case ZooKeeperFault.LoseReply lose -> once(lose.who(), cluster::loseZooKeeperReply);
+            case ZooKeeperFault.Expire expire -> once(expire.who(), cluster::expireSession);
+            default -> {
+                others++;
+                cluster.brokerIds().forEach(backups.witnesses()::strikes);
+                onEnsemble(fault);
+            }
         }
     }
 

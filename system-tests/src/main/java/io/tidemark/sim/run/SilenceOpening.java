@@ -35,12 +35,12 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
         List<TimedFault> all = plan.faults().stream()
                 .sorted(Comparator.comparingLong(TimedFault::atMs))
                 .toList();
-        long atMs = all.get(0).atMs();
+        long atMs = all.getFirst().atMs();
         long endMs = Math.min(plan.lengthMs(), atMs + 3L * limitMs);
         List<TimedFault> faults = all.stream()
                 .filter(timed -> timed.atMs() == atMs || timed.atMs() < endMs)
                 .toList();
-        SimFault first = faults.get(0).fault();
+        SimFault first = faults.getFirst().fault();
         if ((faults.size() == 1 && first instanceof NetworkFault.Cut)
                 || isStallOfAll(faults, plan.shape().brokers(), limitMs)
                 || isStallSleptThrough(faults, limitMs, roles)) {
@@ -75,7 +75,7 @@ record SilenceOpening(long atMs, long endMs, Optional<Target> victim, Optional<L
     }
 
     private static boolean isStallOfAll(List<TimedFault> faults, int brokers, int limitMs) {
-        TimedFault first = faults.get(0);
+        TimedFault first = faults.getFirst();
         long together = faults.stream()
                 .filter(timed -> 3 * (timed.atMs() - first.atMs()) <= limitMs)
                 .filter(timed -> timed.fault().lastsMs() == first.fault().lastsMs())

@@ -76,48 +76,40 @@ public final class ScriptRunner {
     }
 
     private void play(Statement statement) {
-        if (statement instanceof Statement.OnHosts hosts) {
-            hosts.hosts().forEach(host -> onHost(hosts.action(), conditions.host(host)));
-        } else if (statement instanceof Statement.OnGate gate) {
-            onGate(gate);
-        } else if (statement instanceof Statement.ReleaseAll) {
-            gates.releaseAll();
-        } else if (statement instanceof Statement.OnLink link) {
-            onLink(link);
-        } else if (statement instanceof Statement.HealAll) {
-            cluster.heal();
-        } else if (statement instanceof Statement.Run run) {
-            cluster.run(Duration.ofMillis(run.ms()));
-        } else if (statement instanceof Statement.Await await) {
-            await(await);
-        } else if (statement instanceof Statement.Expect expect) {
-            expect(expect.condition());
-        } else if (statement instanceof Statement.OfTransactions about) {
-            onTransactions(about);
-        } else {
-            onRequest(statement);
+        switch (statement) {
+            case Statement.OnHosts hosts ->
+                hosts.hosts().forEach(host -> onHost(hosts.action(), conditions.host(host)));
+            case Statement.OnGate gate -> onGate(gate);
+            case Statement.ReleaseAll _ -> gates.releaseAll();
+            case Statement.OnLink link -> onLink(link);
+            case Statement.HealAll _ -> cluster.heal();
+            case Statement.Run run -> cluster.run(Duration.ofMillis(run.ms()));
+            case Statement.Await await -> await(await);
+            case Statement.Expect expect -> expect(expect.condition());
+            case Statement.OfTransactions about -> onTransactions(about);
+            default -> onRequest(statement);
         }
     }
 
     private void onTransactions(Statement.OfTransactions statement) {
-        if (statement instanceof Statement.CreateTxnTopics) {
-            transactions.prepare();
-        } else if (statement instanceof Statement.Coordinate coordinate) {
-            int to = conditions.host(coordinate.broker());
-            world.note("transfer the transaction topic to " + to);
-            cluster.transferLeader(SimCluster.TRANSACTIONS, to);
-            if (!world.runUntil(
-                    () -> cluster.leader(SimCluster.TRANSACTIONS).equals(Optional.of(to)),
-                    Duration.ofMillis(StatementText.PATIENCE_MS))) {
-                throw new Failure("broker " + to + " does not become the coordinator");
+        switch (statement) {
+            case Statement.CreateTxnTopics _ -> transactions.prepare();
+            case Statement.Coordinate coordinate -> {
+                int to = conditions.host(coordinate.broker());
+                world.note("transfer the transaction topic to " + to);
+                cluster.transferLeader(SimCluster.TRANSACTIONS, to);
+                if (!world.runUntil(
+                        () -> cluster.leader(SimCluster.TRANSACTIONS).equals(Optional.of(to)),
+                        Duration.ofMillis(StatementText.PATIENCE_MS))) {
+                    throw new Failure("broker " + to + " does not become the coordinator");
+                }
             }
-        } else if (statement instanceof Statement.StartClient start) {
-            startClient(start.plan());
-        } else if (statement instanceof Statement.TxnStep step) {
-            step.step().accept(conditions.producer(step.producer()));
-            step.outcome().ifPresent(outcome -> awaitTxn(step.producer(), outcome));
-        } else {
-            transactions.finish();
+            case Statement.StartClient start -> startClient(start.plan());
+            case Statement.TxnStep step -> {
+                step.step().accept(conditions.producer(step.producer()));
+                step.outcome().ifPresent(outcome -> awaitTxn(step.producer(), outcome));
+            }
+            default -> transactions.finish();
         }
     }
 
@@ -161,7 +153,7 @@ public final class ScriptRunner {
     }
 
     private void onLink(Statement.OnLink statement) {
-        Link first = statement.directions().get(0);
+        Link first = statement.directions().getFirst();
         int from = conditions.host(first.from());
         int to = conditions.host(first.to());
         if (statement.action() == LinkAction.HEAL) {
@@ -177,20 +169,14 @@ public final class ScriptRunner {
     }
 
     private void onRequest(Statement statement) {
-        if (statement instanceof Statement.CreateTopic topic) {
-            create(topic(topic.replicas()));
-        } else if (statement instanceof Statement.Transfer transfer) {
-            cluster.transferLeader(conditions.host(transfer.to()));
-        } else if (statement instanceof Statement.MinIsr minIsr) {
-            levers.minInsyncReplicas(minIsr.replicas());
-        } else if (statement instanceof Statement.Overlook overlook) {
-            overlook(overlook.invariant());
-        } else if (statement instanceof Statement.ShowStates) {
-            levers.showStates();
-        } else if (statement instanceof Statement.Produce produce) {
-            cluster.produce(conditions.host(produce.to()), produce.value());
-        } else {
-            throw new IllegalArgumentException("cannot play " + statement);
+        switch (statement) {
+            case Statement.CreateTopic topic -> create(topic(topic.replicas()));
+            case Statement.Transfer transfer -> cluster.transferLeader(conditions.host(transfer.to()));
+            case Statement.MinIsr minIsr -> levers.minInsyncReplicas(minIsr.replicas());
+            case Statement.Overlook overlook -> overlook(overlook.invariant());
+            case Statement.ShowStates _ -> levers.showStates();
+            case Statement.Produce produce -> cluster.produce(conditions.host(produce.to()), produce.value());
+            default -> throw new IllegalArgumentException("cannot play " + statement);
         }
     }
 

@@ -106,7 +106,7 @@ final class FinaleSteps {
                 List.of());
         Produce.Part part = new Produce.Part(partition, -1, builder.build(ProducerStamp.NONE));
         Objects.requireNonNull(host.threads()).enter(() -> {
-            var unused = host.running()
+            var _ = host.running()
                     .replication()
                     .produces()
                     .produce(new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, List.of(part)), results -> {});

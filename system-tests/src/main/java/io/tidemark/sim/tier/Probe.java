@@ -55,7 +55,7 @@ final class Probe {
             long end,
             int generation) {
         long nextOffset() {
-            return batches.get(batches.size() - 1).lastOffset() + 1;
+            return batches.getLast().lastOffset() + 1;
         }
     }
 
@@ -90,8 +90,8 @@ final class Probe {
                             ReaderKind.KAFKA,
                             api.lease(),
                             fetch.isolation);
-                    var unused = api.fetch(
-                            Caller.ANONYMOUS, request, results -> reply.accept(copy(host, fetch, results.get(0))));
+                    var _ = api.fetch(
+                            Caller.ANONYMOUS, request, results -> reply.accept(copy(host, fetch, results.getFirst())));
                 },
                 callback);
     }
@@ -117,7 +117,7 @@ final class Probe {
                 reply -> host.running()
                         .api()
                         .offsets()
-                        .list(Caller.ANONYMOUS, List.of(query), () -> true, found -> reply.accept(found.get(0))),
+                        .list(Caller.ANONYMOUS, List.of(query), () -> true, found -> reply.accept(found.getFirst())),
                 lookup -> callback.accept(lookup instanceof OffsetLookup.Found found ? found : null));
     }
 
@@ -131,7 +131,7 @@ final class Probe {
                 MessageKind.ADMIN,
                 host,
                 reply -> {
-                    var unused = host.running().replication().deletions().delete(request, reply);
+                    var _ = host.running().replication().deletions().delete(request, reply);
                 },
                 callback);
     }
@@ -152,7 +152,7 @@ final class Probe {
     }
 
     void after(Duration delay, Runnable task) {
-        var unused = threads.schedule(delay, task);
+        var _ = threads.schedule(delay, task);
     }
 
     void die() {

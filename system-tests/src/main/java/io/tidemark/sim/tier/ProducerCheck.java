@@ -58,7 +58,7 @@ final class ProducerCheck {
         long offset = batch.baseOffset() - 1;
         List<BatchMark> rivals = log.committed().endingAt(offset);
         return rivals.size() == 1
-                ? Optional.of(rivals.get(0))
+                ? Optional.of(rivals.getFirst())
                 : log.tiered(offset).filter(rivals::contains);
     }
 
@@ -83,7 +83,7 @@ final class ProducerCheck {
         if (own.isEmpty()) {
             return excusesUncertain(0);
         }
-        BatchMark last = own.get(own.size() - 1);
+        BatchMark last = own.getLast();
         if (known == null) {
             return excusesForgotten(last);
         }

@@ -43,7 +43,7 @@ final class RestoreRequest {
                 -1);
         return new TierRestore(
                 source(logs).topic(),
-                logs.get(0).stored().keys().topicId(),
+                logs.getFirst().stored().keys().topicId(),
                 logs.size(),
                 replicationFactor,
                 source(logs).configs(),

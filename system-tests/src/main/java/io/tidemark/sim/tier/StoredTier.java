@@ -206,7 +206,7 @@ final class StoredTier {
             named = List.of();
         } else if (isHead
                 || (named.contains(key)
-                        && !lost.mayLack(keys.dataNames(List.of(key)).get(0)))) {
+                        && !lost.mayLack(keys.dataNames(List.of(key)).getFirst()))) {
             throw violation(TierRule.R3, key + " is deleted, which the head " + head.name() + " needs");
         }
     }
@@ -217,7 +217,7 @@ final class StoredTier {
         if (!key.startsWith(keys.metaPrefix())) {
             return;
         }
-        MetaName name = keys.metaNames(List.of(key)).get(0);
+        MetaName name = keys.metaNames(List.of(key)).getFirst();
         if (name.isClaim()) {
             if (name.writer().isPurging() && isPurged.test(name.writer().generation())) {
                 claimedByPurge.add(name.writer().generation());

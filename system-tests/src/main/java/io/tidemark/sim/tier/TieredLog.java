@@ -324,7 +324,7 @@ final class TieredLog {
 
     /** Returns false if it has to be repeated, as for a last batch that is not committed yet. A repair repeats it too. */
     private boolean checkProducers(ReplicaMirror mirror) {
-        BatchMark last = mirror.batches().get(mirror.batches().size() - 1);
+        BatchMark last = mirror.batches().getLast();
         Optional<Partition> replica = replica(mirror);
         if (replica.isEmpty()
                 || mirror.logEnd() != last.lastOffset() + 1

@@ -200,7 +200,7 @@ final class WithoutStore {
                 () -> steps.recorded(partition).leader() != before.leader());
         steps.awaitUploaded(partition);
         PartitionState after = steps.recorded(partition);
-        if (after.replicas().get(0) == before.leader()) {
+        if (after.replicas().getFirst() == before.leader()) {
             cluster.ask(token -> new ClusterEvent.ElectionRequested(
                     token, ElectionType.PREFERRED, new TreeSet<>(List.of(partition)), ClusterEvent.Effect.APPLIED));
             cluster.run(cluster.settings().unresponsiveTimeout());

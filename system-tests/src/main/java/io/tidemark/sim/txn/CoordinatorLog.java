@@ -57,7 +57,7 @@ final class CoordinatorLog {
     private static ProducerIdAndEpoch writerOf(StoredTxn txn) {
         return txn.state() == TxnState.ONGOING
                 ? txn.producer()
-                : txn.history().get(txn.history().size() - 1).producer();
+                : txn.history().getLast().producer();
     }
 
     private void apply(TxnRecord record) {

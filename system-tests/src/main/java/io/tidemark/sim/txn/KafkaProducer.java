@@ -149,7 +149,7 @@ final class KafkaProducer implements TxnProducer {
                     new Produce.Transaction(session.id(), protocol));
             Consumer<Produce.Result> onError = host.afterChecks(result -> reply.accept(checkError(host.id(), result)));
             client.connectionTo(host).produce(request, (results, throttleMs) -> {
-                Produce.Result result = results.get(0);
+                Produce.Result result = results.getFirst();
                 if (result.error() != ErrorCode.NONE) {
                     onError.accept(result);
                     return;

@@ -59,8 +59,8 @@ final class KafkaReader extends TxnReader {
                     maxWaitMs, 1, plan.maxBytes(), entries, ReaderKind.KAFKA, api.lease(), Isolation.READ_COMMITTED);
             Consumer<TxnClient.Result<Fetched>> later = host.afterChecks(reply);
             client.connectionTo(host).fetch(request, (results, throttleMs) -> {
-                client.site.racks().observer().giving(host, entries.get(0), results.get(0));
-                later.accept(copy(results.get(0)));
+                client.site.racks().observer().giving(host, entries.getFirst(), results.getFirst());
+                later.accept(copy(results.getFirst()));
             });
         };
         send(topic, isDetour, server, result -> {
@@ -73,7 +73,7 @@ final class KafkaReader extends TxnReader {
                 advance(
                         topic,
                         AbortedList.visible(fetched.batches, fetched.aborted, from),
-                        fetched.batches.get(fetched.batches.size() - 1).lastOffset() + 1);
+                        fetched.batches.getLast().lastOffset() + 1);
             }
             next();
         });

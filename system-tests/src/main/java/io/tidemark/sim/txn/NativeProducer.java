@@ -82,7 +82,7 @@ final class NativeProducer implements TxnProducer, GroupListener {
                     UnaryService.Methods methods = request.message() instanceof FindCoordinatorRequest
                             ? new GroupMethods(api.groups(), api.metadata())
                             : new TransactionMethods(api.transactions(), api.groups(), api.metadata());
-                    var unused = methods.call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
+                    var _ = methods.call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
                 },
                 response);
     }
@@ -109,7 +109,7 @@ final class NativeProducer implements TxnProducer, GroupListener {
         Consumer<Outcome> each = Outcome.ofAll(writes.size(), callback);
         for (Transaction.Write write : writes) {
             try {
-                var unused = producer.trySend(
+                var _ = producer.trySend(
                         new ProducerRecord(
                                 write.topic().text(), 0, null, write.keyBytes(), write.valueBytes(), List.of()),
                         (partition, offset, failure) -> report(failure, each));
@@ -147,7 +147,7 @@ final class NativeProducer implements TxnProducer, GroupListener {
     }
 
     private void report(CompletableFuture<Void> result, Consumer<Outcome> callback) {
-        var unused = result.whenComplete((none, failure) -> report(failure, callback));
+        var _ = result.whenComplete((none, failure) -> report(failure, callback));
     }
 
     /** In a task of its own, because the producer and its futures swallow what a callback throws. */

@@ -167,7 +167,7 @@ final class TxnClient {
         Transaction earlier = requireStable ? ledger.lastProcessed(group) : null;
         Server<Response.Fetched> server = (host, reply) -> {
             GroupCoordinator groups = host.running().broker().groups();
-            var unused = groups.submit(
+            var _ = groups.submit(
                     new FetchOffsets(
                             groups.newToken(), group, Identity.NONE, -1, new TreeSet<>(List.of(INPUT)), requireStable),
                     response -> reply.accept(
@@ -191,7 +191,7 @@ final class TxnClient {
     }
 
     void after(Duration delay, Runnable task) {
-        var unused = life.after(delay, task);
+        var _ = life.after(delay, task);
     }
 
     void afterAtMost(int longestMs, Runnable task) {

@@ -159,7 +159,7 @@ public final class TxnWorkload {
             public void replace() {
                 if (!isReplaced) {
                     isReplaced = true;
-                    var unused = world.scheduler()
+                    var _ = world.scheduler()
                             .schedule(
                                     Duration.ofMillis(client.random.nextInt(LONGEST_RESTART_MS)),
                                     () -> start(plan, number + 1));

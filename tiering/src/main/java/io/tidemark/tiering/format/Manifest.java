@@ -104,9 +104,9 @@ public record Manifest(
         List<Extent> extents = Extent.of(key, object.getExtentsList(), end);
         boolean isCovered = extents.isEmpty()
                 ? start == end
-                : extents.get(0).baseOffset() <= start
+                : extents.getFirst().baseOffset() <= start
                         && start < end
-                        && !extents.get(extents.size() - 1).isPage();
+                        && !extents.getLast().isPage();
         if (!isCovered) {
             throw Envelope.damaged(key, "its parts do not cover the offsets from " + start + " to " + end);
         }

@@ -22,7 +22,7 @@ public record Page(List<Extent> parts) {
         ByteBuffer bytes = encode();
         return new Extent(
                 name,
-                parts.get(parts.size() - 1).endOffset(),
+                parts.getLast().endOffset(),
                 parts.stream().mapToLong(Extent::sizeBytes).sum(),
                 bytes.remaining(),
                 Envelope.storedCrc(bytes),

@@ -19,7 +19,7 @@ public final class TierEnds {
         List<Extent> extents = manifest.extents();
         return extents.isEmpty()
                 ? CompletableFuture.completedFuture(RestartPoint.withoutProducers(manifest.endOffset(), -1))
-                : after(objects, manifest, extents.get(extents.size() - 1));
+                : after(objects, manifest, extents.getLast());
     }
 
     /** Empty if no part of the manifest ends at the offset. */

@@ -76,9 +76,7 @@ public record Trailer(
                     position, entry.getSizeBytes(), entry.getEndOffset(), entry.getMaxTimestampMs(), entry.getCrc()));
             position += entry.getSizeBytes();
         }
-        if (position != part.sizeBytes()
-                || blocks.isEmpty()
-                || blocks.get(blocks.size() - 1).endOffset() != part.endOffset()) {
+        if (position != part.sizeBytes() || blocks.isEmpty() || blocks.getLast().endOffset() != part.endOffset()) {
             throw Envelope.damaged(part.name().toString(), "its blocks do not match the manifest");
         }
         return new Trailer(

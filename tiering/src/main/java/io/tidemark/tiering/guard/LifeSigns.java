@@ -57,7 +57,7 @@ final class LifeSigns {
             return;
         }
         String stale = key(nowMs - Marker.FRESH.toMillis());
-        var unused = store.list(prefix, swept.compareTo(stale) < 0 ? swept : stale, KEYS_PER_LIST)
+        var _ = store.list(prefix, swept.compareTo(stale) < 0 ? swept : stale, KEYS_PER_LIST)
                 .thenCompose(keys -> CompletableFuture.allOf(times(keys)
                                 .filter(timeMs -> Math.abs(nowMs - timeMs) >= Marker.FRESH.toMillis())
                                 .mapToObj(timeMs -> store.delete(key(timeMs)))

@@ -143,7 +143,7 @@ final class MarkerWatch {
             initsBefore = inits;
             timer = scheduler.schedule(SLOW_CHECK, this::onSlowCheck);
         }
-        var unused = markers.judgeOrAccept()
+        var _ = markers.judgeOrAccept()
                 .thenCompose(found -> {
                     boolean leads = accept(found, initsBefore, beganNs);
                     firstCheck.complete(true);

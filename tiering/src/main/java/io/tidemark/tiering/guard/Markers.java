@@ -96,7 +96,7 @@ record Markers(ObjectStore store, String clusterId, List<String> hosts, Clock cl
 
     private CompletableFuture<Optional<ByteBuffer>> find(String key) {
         return store.get(key, Marker.MAX_BYTES).thenApply(Optional::of).exceptionally(failure -> {
-            var unused = only(Kind.NOT_FOUND, failure);
+            var _ = only(Kind.NOT_FOUND, failure);
             return Optional.empty();
         });
     }

@@ -55,7 +55,7 @@ public final class OrphanSearch {
         keys.dataNames(listed).stream()
                 .filter(name -> !search.mayBeCommitted(name) && !search.mayBeNamed(name))
                 .forEach(name -> orphans.add(keys.of(name)));
-        return new KeyPage<>(orphans, listed.size() < TierObjects.LIST_LIMIT ? "" : listed.get(listed.size() - 1));
+        return new KeyPage<>(orphans, listed.size() < TierObjects.LIST_LIMIT ? "" : listed.getLast());
     }
 
     /** Whether it can belong to an upload in progress. */
@@ -70,7 +70,7 @@ public final class OrphanSearch {
         // A new page begins where an older object does, which it will replace in the manifest.
         return name.isPage()
                 && !head.extents().isEmpty()
-                && name.baseOffset() >= head.extents().get(0).baseOffset()
+                && name.baseOffset() >= head.extents().getFirst().baseOffset()
                 && Extent.holding(head.extents(), name.baseOffset())
                         .map(Extent::name)
                         .filter(named -> !named.writer().equals(writer) || named.number() < name.number())

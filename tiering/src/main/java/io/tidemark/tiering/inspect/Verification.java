@@ -110,7 +110,7 @@ public final class Verification {
                 return onFailure(next, e);
             }
             if (extents.isEmpty()
-                    || extents.get(0).baseOffset() > offset
+                    || extents.getFirst().baseOffset() > offset
                     || extents.stream().anyMatch(Extent::isPage)) {
                 damaged(next, "its parts do not cover its offsets");
                 return true;

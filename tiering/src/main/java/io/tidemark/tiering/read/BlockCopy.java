@@ -103,7 +103,7 @@ final class BlockCopy implements AutoCloseable {
         if (sizeBytes > request.maxBytes()) {
             request.lease().chargeOversized(sizeBytes);
         }
-        ByteBuffer leased = request.lease().reserve(sizeBytes, ranges.get(0).from());
+        ByteBuffer leased = request.lease().reserve(sizeBytes, ranges.getFirst().from());
         ByteBuffer target = leased != null ? leased : ByteBuffer.allocate(sizeBytes);
         int position = 0;
         for (Range range : ranges) {

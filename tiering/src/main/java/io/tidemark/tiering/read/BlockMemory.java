@@ -80,7 +80,7 @@ final class BlockMemory {
     }
 
     private TreeSet<Long> free(int size) {
-        return freeBySize.computeIfAbsent(size, unused -> new TreeSet<>());
+        return freeBySize.computeIfAbsent(size, _ -> new TreeSet<>());
     }
 
     private static int powerOfTwo(int atLeast) {

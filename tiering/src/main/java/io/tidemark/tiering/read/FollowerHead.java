@@ -75,7 +75,7 @@ final class FollowerHead implements ManifestSource {
     @Override
     public boolean confirmsLoss(Manifest manifest, Extent missing) {
         synchronized (this) {
-            long since = missingSince.computeIfAbsent(missing.name(), unused -> loadsStarted);
+            long since = missingSince.computeIfAbsent(missing.name(), _ -> loadsStarted);
             if (missingSince.size() > MAX_MISSING) {
                 missingSince.remove(missingSince.keySet().iterator().next());
             }

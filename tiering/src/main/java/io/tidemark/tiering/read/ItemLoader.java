@@ -87,7 +87,7 @@ final class ItemLoader {
                 () -> first.exceptionallyCompose(failure -> StoreException.in(failure)
                                 .filter(cause -> cause.kind() == Kind.DAMAGED)
                                 .isPresent()
-                        ? get(List.of(item)).get(0)
+                        ? get(List.of(item)).getFirst()
                         : CompletableFuture.failedFuture(failure)),
                 failure -> new Loaded.Failed(failure.kind(), String.valueOf(failure.getMessage())),
                 done);
@@ -105,7 +105,7 @@ final class ItemLoader {
      */
     <T> void call(Supplier<CompletableFuture<T>> call, Function<StoreException, T> ifFailed, Consumer<T> done) {
         AtomicBoolean hasReturned = new AtomicBoolean();
-        var unused = CompletableFuture.completedFuture(call)
+        var _ = CompletableFuture.completedFuture(call)
                 .thenCompose(Supplier::get)
                 .exceptionally(
                         failure -> ifFailed.apply(StoreException.in(failure).orElseGet(() -> bug(failure))))
@@ -129,7 +129,7 @@ final class ItemLoader {
     }
 
     private List<CompletableFuture<Loaded>> get(List<Item> items) {
-        Item first = items.get(0);
+        Item first = items.getFirst();
         if (first.block() == null) {
             return List.of(getIndex(first));
         }
@@ -152,7 +152,7 @@ final class ItemLoader {
                 blocks.stream().map(block -> memory.take(block.sizeBytes())).toList();
         CompletableFuture<Void> get = store.get(
                 key,
-                blocks.get(0).position(),
+                blocks.getFirst().position(),
                 pieces.stream().map(piece -> piece.bytes().duplicate()).toList());
         return IntStream.range(0, blocks.size())
                 .mapToObj(i -> check(get, key, blocks.get(i), pieces.get(i)))

@@ -176,7 +176,7 @@ final class LoadCache {
     private List<Load> getFor(Item item, boolean sharesGet) {
         for (int i = admitted.size() - 1; sharesGet && i >= 0; i--) {
             List<Load> get = admitted.get(i);
-            Load last = get.get(get.size() - 1);
+            Load last = get.getLast();
             if (last.isAhead && item.follows(last.item)) {
                 return get;
             }

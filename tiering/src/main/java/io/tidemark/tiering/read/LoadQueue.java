@@ -17,7 +17,7 @@ final class LoadQueue {
 
     void add(Load load) {
         byPartition
-                .computeIfAbsent(load.item.keys(), unused -> new LinkedHashSet<>())
+                .computeIfAbsent(load.item.keys(), _ -> new LinkedHashSet<>())
                 .add(load);
         isEmpty = false;
     }

@@ -124,7 +124,7 @@ final class S3Http implements SdkHttpClient {
     private static Optional<URI> proxyFor(URI target) {
         ProxySelector selector = ProxySelector.getDefault();
         Proxy proxy =
-                selector == null ? Proxy.NO_PROXY : selector.select(target).get(0);
+                selector == null ? Proxy.NO_PROXY : selector.select(target).getFirst();
         if (proxy.type() != Proxy.Type.HTTP || !(proxy.address() instanceof InetSocketAddress address)) {
             return Optional.empty();
         }

@@ -86,7 +86,7 @@ final class StsIssuer implements RenewedKeys.Issuer {
         }
         Duration left = PATIENCE.minus(call.progress().stillFor());
         if (left.compareTo(Duration.ZERO) > 0) {
-            var unused = deadlines.schedule(left, () -> watch(call, result));
+            var _ = deadlines.schedule(left, () -> watch(call, result));
         } else {
             call.end(new StoreException(
                     Kind.SLOW, failing + ": the request stood still for " + PATIENCE.toSeconds() + " s"));

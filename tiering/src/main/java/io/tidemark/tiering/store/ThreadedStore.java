@@ -141,7 +141,7 @@ final class ThreadedStore implements ObjectStore {
         open.add(call);
         Watch watch = new Watch(operation, key, call, task);
         watch.checkAfter(PATIENCE);
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             watch.cancel();
             open.remove(call);
         });

@@ -97,7 +97,7 @@ final class Committer {
 
     /** Whether the manifest begins with a page that the next commit unpacks. */
     boolean wouldUnpack(Manifest manifest) {
-        return !manifest.extents().isEmpty() && isUnpackable(manifest.extents().get(0));
+        return !manifest.extents().isEmpty() && isUnpackable(manifest.extents().getFirst());
     }
 
     /**
@@ -194,7 +194,7 @@ final class Committer {
             Manifest next = draft.build(last.manifest().name().next(), source);
             if (!parts.isEmpty()) {
                 unstage();
-                Part newest = parts.get(parts.size() - 1);
+                Part newest = parts.getLast();
                 return publish(new Commit(
                         next,
                         newest.trailer().restartPoint(next.endOffset(), next.lastEpoch()),
@@ -203,7 +203,7 @@ final class Committer {
             }
             long firstLive = staged.isEmpty()
                     ? nextNumber
-                    : staged.get(0).extent().name().number();
+                    : staged.getFirst().extent().name().number();
             return publish(
                     movesEnd
                             ? new Commit(next, RestartPoint.withoutProducers(next.endOffset(), -1), -1, firstLive)
@@ -293,7 +293,7 @@ final class Committer {
         if (page == null) {
             return CompletableFuture.completedFuture(null);
         }
-        DataName name = new DataName(page.parts().get(0).baseOffset(), writer, nextNumber++, true);
+        DataName name = new DataName(page.parts().getFirst().baseOffset(), writer, nextNumber++, true);
         return store.put(keys.of(name), Content.of(page.encode())).thenRun(() -> draft.pack(page, page.extent(name)));
     }
 }

@@ -41,7 +41,7 @@ final class Inventory {
             stored.addAll(keys.dataNames(listed));
             return listed.size() < TierObjects.LIST_LIMIT
                     ? CompletableFuture.completedFuture(null)
-                    : list(listed.get(listed.size() - 1));
+                    : list(listed.getLast());
         });
     }
 

@@ -49,7 +49,7 @@ final class LossCheck {
             return;
         }
         isChecking = true;
-        var unused = check.apply(manifest).whenComplete((done, failure) -> {
+        var _ = check.apply(manifest).whenComplete((done, failure) -> {
             isChecking = false;
             if (failure == null) {
                 lost = Stream.concat(Stream.of(name), lost.stream())

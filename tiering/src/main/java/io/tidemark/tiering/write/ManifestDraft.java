@@ -47,7 +47,7 @@ final class ManifestDraft {
         extents.add(part);
         endOffset = part.endOffset();
         for (EpochStart epoch : epochsOfPart) {
-            if (epochs.isEmpty() || epochs.get(epochs.size() - 1).epoch() < epoch.epoch()) {
+            if (epochs.isEmpty() || epochs.getLast().epoch() < epoch.epoch()) {
                 epochs.add(epoch);
             }
         }
@@ -76,7 +76,7 @@ final class ManifestDraft {
     }
 
     void pack(Page page, Extent entry) {
-        int from = extents.indexOf(page.parts().get(0));
+        int from = extents.indexOf(page.parts().getFirst());
         extents.subList(from, from + page.parts().size()).clear();
         extents.add(from, entry);
     }

@@ -58,7 +58,7 @@ public final class Purges {
     }
 
     private void sweepNext() {
-        var unused = store.list("", cursor, KEYS_PER_LIST)
+        var _ = store.list("", cursor, KEYS_PER_LIST)
                 .thenCompose(this::sweepFirstOf)
                 .whenComplete((done, failure) -> {
                     if (failure == null && !cursor.isEmpty()) {

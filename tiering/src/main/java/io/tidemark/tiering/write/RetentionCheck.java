@@ -63,7 +63,7 @@ final class RetentionCheck {
         }
         long goneBelow = Math.max(ofParts, partition.tier().logStartOffset());
         isReading = true;
-        var unused = writers.write(log, () -> log.tiering().retainedFrom(goneBelow, now))
+        var _ = writers.write(log, () -> log.tiering().retainedFrom(goneBelow, now))
                 .whenComplete((start, failure) -> {
                     isReading = false;
                     ofSegments = failure == null ? start : 0;

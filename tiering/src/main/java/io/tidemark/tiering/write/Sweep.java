@@ -90,7 +90,7 @@ final class Sweep {
         Set<String> found = new HashSet<>(listed);
         return garbage.confirmed().extents().stream()
                 .map(extent -> keys.of(extent.name()))
-                .takeWhile(key -> !isCut || key.compareTo(listed.get(listed.size() - 1)) <= 0)
+                .takeWhile(key -> !isCut || key.compareTo(listed.getLast()) <= 0)
                 .anyMatch(key -> key.compareTo(after) > 0 && !found.contains(key));
     }
 

@@ -70,7 +70,7 @@ final class Sweeper {
         }
         if (due != null && retry.isDue(nowNs)) {
             retry.onStarted();
-            var unused = writers.sweeps.run(this, slot -> sweep()).whenComplete((done, failure) -> {
+            var _ = writers.sweeps.run(this, slot -> sweep()).whenComplete((done, failure) -> {
                 retry.onEnded(failure == null, writers.environment.clock().monotonicNs());
                 if (failure != null) {
                     onFailure.accept(failure);

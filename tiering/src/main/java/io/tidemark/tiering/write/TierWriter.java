@@ -367,7 +367,7 @@ public final class TierWriter implements ManifestSource {
 
     private void attempt(CompletableFuture<Void> work) {
         retry.onStarted();
-        var unused = work.whenComplete((done, thrown) -> {
+        var _ = work.whenComplete((done, thrown) -> {
             retry.onEnded(thrown == null, nowNs());
             Problem before = failure;
             failure = thrown == null ? null : classify(thrown);

@@ -80,8 +80,8 @@ final class WriterStatus {
     String lostObjects(Losses losses) {
         List<Extent> missing = losses.missing();
         return "the bucket has lost objects with offsets from "
-                + missing.get(0).baseOffset() + " to "
-                + (missing.get(missing.size() - 1).endOffset() - 1) + ", such as "
-                + keys.of(missing.get(0).name());
+                + missing.getFirst().baseOffset() + " to "
+                + (missing.getLast().endOffset() - 1) + ", such as "
+                + keys.of(missing.getFirst().name());
     }
 }

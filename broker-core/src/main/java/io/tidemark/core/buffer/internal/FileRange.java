@@ -81,7 +81,7 @@ public final class FileRange {
      * @throws IOException unless they are intact and the same as at the first read
      */
     public ByteBuffer readAgain() throws IOException {
-        var unused = usableChannel();
+        var _ = usableChannel();
         ByteBuffer bytes = ByteBuffer.allocate(sizeBytes());
         IntConsumer stop = timer.start();
         try {

@@ -88,7 +88,7 @@ public final class KerberosNames {
         Pattern from = Pattern.compile(rule.group("from"));
         String to = rule.group("to");
         // The empty alternative always matches, so this throws if the replacement names a group that is not there.
-        var unused = Pattern.compile("|" + from.pattern()).matcher("").replaceFirst(to);
+        var _ = Pattern.compile("|" + from.pattern()).matcher("").replaceFirst(to);
         return rule.group("all") == null
                 ? name -> from.matcher(name).replaceFirst(to)
                 : name -> from.matcher(name).replaceAll(to);

@@ -144,7 +144,7 @@ public interface CleanableLog {
     record Replacement(Snapshot basis, List<Segment> segments, long endBase) {
         /** The first of the segments, whose name the new one gets. */
         public Segment first() {
-            return segments.get(0);
+            return segments.getFirst();
         }
     }
 

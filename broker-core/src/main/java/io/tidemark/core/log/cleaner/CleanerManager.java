@@ -297,7 +297,7 @@ final class CleanerManager {
     }
 
     private static Optional<Segment> firstOf(CleanableLog log) {
-        return log.snapshot().map(snapshot -> snapshot.segments().get(0));
+        return log.snapshot().map(snapshot -> snapshot.segments().getFirst());
     }
 
     private synchronized void forgetChanged(List<CleanerTarget> all) {

@@ -38,7 +38,7 @@ final class CleanerPlanner {
         List<SegmentFigures> dirty = segments(log.segments(), cleanEnd, firstUncleanable);
         long cleanableBytes = sizeBytes(dirty);
         long cleanBytes = cleanBytes(
-                log.segments(), dirty.isEmpty() ? cleanEnd : dirty.get(0).base());
+                log.segments(), dirty.isEmpty() ? cleanEnd : dirty.getFirst().base());
         double ratio = cleanableBytes == 0 ? 0 : (double) cleanableBytes / (cleanBytes + cleanableBytes);
         Reason reason = Reason.NONE;
         if (cleanableBytes > 0 && ratio >= log.config().minDirtyRatio()) {
@@ -53,7 +53,7 @@ final class CleanerPlanner {
     }
 
     private static boolean hasSpentTombstones(LogStats log, long cleanEnd, long nowMs) {
-        return cleanEnd > log.segments().get(0).base()
+        return cleanEnd > log.segments().getFirst().base()
                 && log.earliestHorizonMs().isPresent()
                 && log.earliestHorizonMs().getAsLong() <= nowMs;
     }

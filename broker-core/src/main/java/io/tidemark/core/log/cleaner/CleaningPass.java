@@ -56,7 +56,7 @@ final class CleaningPass implements CleanerWork {
     /** Neighbours that become one segment, and the base of the one behind them. */
     private record Group(List<Segment> segments, long endBase) {
         long base() {
-            return segments.get(0).base();
+            return segments.getFirst().base();
         }
 
         long sizeBytes() {
@@ -177,7 +177,8 @@ final class CleaningPass implements CleanerWork {
                 end <= made.firstUncleanable() && made.firstUncleanable() <= snapshot.committedBound(),
                 () -> "cleaning ends at " + end + ", beyond " + made);
         List<Segment> all = snapshot.segments();
-        List<Segment> cleanable = LogStatsReader.segments(snapshot, all.get(0).base(), end);
+        List<Segment> cleanable =
+                LogStatsReader.segments(snapshot, all.getFirst().base(), end);
         long endBase = all.get(cleanable.size()).base();
         List<SegmentGroups.Part> parts = new ArrayList<>();
         for (Segment segment : cleanable) {
@@ -254,7 +255,7 @@ final class CleaningPass implements CleanerWork {
     private long firstBase() {
         return log.snapshot()
                 .filter(now -> isUncut())
-                .map(now -> now.segments().get(0).base())
+                .map(now -> now.segments().getFirst().base())
                 .orElse(0L);
     }
 

@@ -26,7 +26,7 @@ final class HorizonScan implements CleanerWork {
         this.truncations = snapshot.truncations();
         this.endOffset = cleanEnd;
         List<Segment> all = snapshot.segments();
-        long base = all.get(0).base();
+        long base = all.getFirst().base();
         this.left = new ArrayDeque<>(LogStatsReader.segments(snapshot, base, Math.max(base, cleanEnd)));
     }
 

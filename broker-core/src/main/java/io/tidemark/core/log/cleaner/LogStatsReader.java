@@ -45,7 +45,7 @@ final class LogStatsReader {
         if (chosen.isEmpty()) {
             return List.of();
         }
-        int first = bare.indexOf(chosen.get(0));
+        int first = bare.indexOf(chosen.getFirst());
         return snapshot.segments().subList(first, first + chosen.size());
     }
 

@@ -44,7 +44,7 @@ final class SegmentGroups {
             sizeBytes += part.sizeBytes();
             indexBytes += (long) part.indexEntries() * OffsetIndex.ENTRY_BYTES;
         }
-        long lastDelta = endOffset - 1 - run.get(0).base();
+        long lastDelta = endOffset - 1 - run.getFirst().base();
         return sizeBytes <= limits.bytes() && indexBytes <= limits.indexMaxBytes() && lastDelta <= Integer.MAX_VALUE;
     }
 }

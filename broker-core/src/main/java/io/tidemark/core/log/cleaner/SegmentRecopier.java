@@ -209,7 +209,7 @@ final class SegmentRecopier {
         Segment open = destination;
         if (open == null) {
             SegmentSwap.discard(log.space().io(), files);
-            open = Segment.create(log.space(), files, sources.get(0).startPosition());
+            open = Segment.create(log.space(), files, sources.getFirst().startPosition());
             destination = open;
         }
         return open;

@@ -26,7 +26,7 @@ public final class LogClock {
     /** Steps are measured from the first checked time. */
     public LogClock(Clock clock) {
         this.clock = clock;
-        var unused = now();
+        var _ = now();
     }
 
     public synchronized LogTime now() {

@@ -50,7 +50,7 @@ final class PageCache {
         }
         try {
             return Long.parseLong(Files.readAllLines(Path.of("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size"))
-                    .get(0));
+                    .getFirst());
         } catch (IOException | RuntimeException e) {
             // That of ARM with pages of 64 KiB, the largest.
             return 512 << 20;

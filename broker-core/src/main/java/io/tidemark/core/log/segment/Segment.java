@@ -519,6 +519,7 @@ public final class Segment {
     }
 
     /** A sealed segment's descriptor may be open for reading only, so it is forced through another one. */
+    @SuppressWarnings("ReferenceEquality") // Only that descriptor is open for writing.
     private void forceLog(FileHandle handle) throws IOException {
         if (handle == writer) {
             handle.force();

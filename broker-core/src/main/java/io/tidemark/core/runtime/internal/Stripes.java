@@ -13,6 +13,6 @@ public final class Stripes {
 
     /** The same for each call of a thread. The threads of a pool start together, so their ids are consecutive and they spread evenly. */
     public static int ofThisThread(int stripes) {
-        return (int) (Thread.currentThread().getId() % stripes);
+        return (int) (Thread.currentThread().threadId() % stripes);
     }
 }

@@ -36,10 +36,10 @@ public final class AccessPages {
         Admin admin = context.admin();
         Sampling sampling = context.sampling();
         this.watch = context.watch();
-        this.policies = sampling.onDemand(
-                PERIOD, "the ACLs", unused -> admin.describeAcls().join());
+        this.policies =
+                sampling.onDemand(PERIOD, "the ACLs", _ -> admin.describeAcls().join());
         this.users = sampling.onDemand(
-                PERIOD, "the users", unused -> admin.describeUsers().join());
+                PERIOD, "the users", _ -> admin.describeUsers().join());
     }
 
     public static void addTo(Context context) {

@@ -25,7 +25,7 @@ public final class AutopilotPage {
                 .onDemand(
                         PERIOD,
                         "the autopilot's status",
-                        unused -> context.admin().describeAutopilot(false).join());
+                        _ -> context.admin().describeAutopilot(false).join());
     }
 
     public static void addTo(Context context) {

@@ -51,7 +51,7 @@ public final class CommandRunner {
     Result run(Invocation invocation, Runnable onBatchDropped) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine root = commandLines.create(invocation.command().get(0));
+        CommandLine root = commandLines.create(invocation.command().getFirst());
         CommandSpec command = commandOf(root, invocation);
         if (command.userObject() instanceof ReadsBatch reader) {
             reader.onBatchDropped(onBatchDropped);

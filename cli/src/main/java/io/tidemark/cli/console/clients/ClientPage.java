@@ -21,7 +21,7 @@ public final class ClientPage {
                 .onDemand(
                         QUOTAS_PERIOD,
                         "the quotas",
-                        unused -> Quotas.of(context.admin().describeQuotas().join()));
+                        _ -> Quotas.of(context.admin().describeQuotas().join()));
         context.routes()
                 .get(SECTION.path(), request -> show(request, context.watch().usage(), quotas.get(SECTION)));
     }

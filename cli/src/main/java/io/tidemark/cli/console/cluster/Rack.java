@@ -90,12 +90,12 @@ record Rack(String name, List<Broker> brokers) {
             String rack = live.map(Metadata.Broker::rack)
                     .or(() -> known.map(BrokerStatus::rack))
                     .orElse("");
-            byRack.computeIfAbsent(rack, unused -> new ArrayList<>()).add(broker);
+            byRack.computeIfAbsent(rack, _ -> new ArrayList<>()).add(broker);
         }
         byRack.values().forEach(brokers -> brokers.sort(Comparator.comparing(broker -> !broker.isBad())));
         return byRack.entrySet().stream()
                 .map(rack -> new Rack(rack.getKey(), rack.getValue()))
-                .sorted(Comparator.comparing(rack -> !rack.brokers.get(0).isBad()))
+                .sorted(Comparator.comparing(rack -> !rack.brokers.getFirst().isBad()))
                 .toList();
     }
 

@@ -109,7 +109,7 @@ record Verdict(Status status, String summary, List<Group> groups) {
         Map<Kind, List<Problem>> byKind =
                 problems.stream().collect(Collectors.groupingBy(Problem::kind, TreeMap::new, Collectors.toList()));
         byKind.forEach((kind, all) -> {
-            Advice advice = advice(kind, all.get(0).subject());
+            Advice advice = advice(kind, all.getFirst().subject());
             groups.add(new Group(
                     new Status(
                             level,

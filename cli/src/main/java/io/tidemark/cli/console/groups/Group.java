@@ -23,7 +23,7 @@ record Group(GroupDescription description, List<LagReport.Row> partitions) {
                 .forEach((topic, rows) -> lags.put(topic, Lag.of(rows)));
         description.members().stream()
                 .flatMap(member -> member.topics().stream())
-                .forEach(topic -> lags.computeIfAbsent(topic, unused -> Lag.of(List.of())));
+                .forEach(topic -> lags.computeIfAbsent(topic, _ -> Lag.of(List.of())));
         return lags;
     }
 

@@ -25,7 +25,7 @@ public final class MirrorPage {
     private final Lookup<Section, LinkSurvey> links;
 
     private MirrorPage(Context context) {
-        this.links = context.sampling().onDemand(PERIOD, "the links", unused -> read(context.admin()));
+        this.links = context.sampling().onDemand(PERIOD, "the links", _ -> read(context.admin()));
     }
 
     public static void addTo(Context context) {

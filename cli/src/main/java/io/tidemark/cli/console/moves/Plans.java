@@ -55,7 +55,7 @@ final class Plans {
         for (Entry dropped : old.values()) {
             entries.remove(dropped.id);
             // One that is still being made has yet to write its file.
-            CompletableFuture<?> unused = dropped.result.thenRun(() -> directory.delete(dropped.id));
+            CompletableFuture<?> _ = dropped.result.thenRun(() -> directory.delete(dropped.id));
         }
         return entry;
     }

@@ -99,7 +99,7 @@ record ReassignmentView(StatusReport report, Chart rates, Request request, long 
     /** One that ended before the console saw it run has no rates. */
     @Nullable
     Chart chart() {
-        return summary().hasEnded() && rates.lines().get(0).points().size() < 2 ? null : rates;
+        return summary().hasEnded() && rates.lines().getFirst().points().size() < 2 ? null : rates;
     }
 
     List<Segment> segments() {

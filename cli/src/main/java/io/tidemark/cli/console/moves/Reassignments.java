@@ -46,14 +46,14 @@ final class Reassignments {
         if (next.size() < statuses.size()) {
             ClusterLayout now = layout.get();
             long nowNs = clock.monotonicNs();
-            statuses.forEach(status -> next.computeIfAbsent(status.id(), unused -> read(status, now, nowNs)));
+            statuses.forEach(status -> next.computeIfAbsent(status.id(), _ -> read(status, now, nowNs)));
         }
         readings = next;
         copied.retain(next::containsKey);
         produced.retain(next::containsKey);
         return next.values().stream()
                 .map(Reading::report)
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingLong(
                                 (StatusReport each) -> -each.status().acceptedAtMs())
                         .thenComparing(each -> each.status().id()))
                 .toList();

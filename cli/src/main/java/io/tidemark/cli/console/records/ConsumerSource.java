@@ -139,7 +139,7 @@ final class ConsumerSource implements Source {
 
     @Override
     public Map<Integer, Long> read(String topicId, List<Part> parts, BooleanSupplier isWanted) {
-        int partition = parts.get(0).partition();
+        int partition = parts.getFirst().partition();
         Integer leader = leaders.get(partition);
         List<Part> ofLeader = parts.stream()
                 .filter(part -> part.partition() == partition

@@ -114,6 +114,7 @@ final class JsonLines {
         };
     }
 
+    @SuppressWarnings("JdkObsolete") // Only hitEnd tells that a cut token is the beginning of a literal.
     private boolean value(String token, boolean mayBeCut) {
         char first = token.charAt(0);
         if (first == '{' || first == '[') {

@@ -27,7 +27,7 @@ public final class Histories<K> {
     public void add(K key, long atMs, double value) {
         History history = byKey.get(key);
         if (history == null && byKey.size() < MAX_KEYS) {
-            history = byKey.computeIfAbsent(key, unused -> new History(gap));
+            history = byKey.computeIfAbsent(key, _ -> new History(gap));
         }
         if (history != null) {
             history.add(atMs, value);

@@ -46,7 +46,7 @@ public final class Sampler<T> {
                 latest = read.apply(latest);
                 firstRead.complete(true);
                 Duration pause = pace.pause(latest, Duration.ofNanos(clock.monotonicNs() - startNs));
-                boolean unused = refreshes.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+                var _ = refreshes.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -32,7 +32,7 @@ record Notice(Status status, String age, String detail) {
                             .map(outage -> Integer.toString(outage.brokerId()))
                             .collect(Collectors.joining(", "));
                     if (same.size() == 1) {
-                        sentences.add("Broker " + ids + " " + same.get(0).state() + ".");
+                        sentences.add("Broker " + ids + " " + same.getFirst().state() + ".");
                     } else if (!same.isEmpty()) {
                         int more = same.size() - MAX_NAMED_BROKERS;
                         sentences.add("Brokers " + ids + (more > 0 ? " and " + more + " more" : "")

@@ -101,7 +101,7 @@ record ReplicaMark(Kind kind, List<Note> notes, String lag, String description) 
 
     private static List<Note> notes(Metadata.Partition partition, int broker) {
         List<Note> notes = new ArrayList<>();
-        if (partition.replicas().get(0) == broker) {
+        if (partition.replicas().getFirst() == broker) {
             notes.add(Note.PREFERRED);
         }
         if (partition.adding().contains(broker)) {

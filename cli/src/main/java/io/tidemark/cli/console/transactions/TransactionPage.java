@@ -33,9 +33,8 @@ public final class TransactionPage {
 
     private TransactionPage(Context context) {
         this.context = context;
-        this.transactions = context.sampling().onDemand(PERIOD, "the open transactions", unused -> read(context));
-        this.findings =
-                context.sampling().onDemand(PERIOD, "hanging transactions", unused -> readFindings(context.admin()));
+        this.transactions = context.sampling().onDemand(PERIOD, "the open transactions", _ -> read(context));
+        this.findings = context.sampling().onDemand(PERIOD, "hanging transactions", _ -> readFindings(context.admin()));
     }
 
     public static void addTo(Context context) {

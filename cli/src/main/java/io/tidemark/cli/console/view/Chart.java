@@ -34,7 +34,7 @@ public record Chart(String id, String title, Unit unit, List<Line> lines) {
     /** One figure. */
     public record Line(String label, List<History.Point> points) {}
 
-    private record Key(String label, String latest) {}
+    record Key(String label, String latest) {}
 
     public static Chart of(String id, String title, Unit unit, List<History.Point> points) {
         return new Chart(id, title, unit, List.of(new Line("now", points)));
@@ -47,8 +47,7 @@ public record Chart(String id, String title, Unit unit, List<Line> lines) {
     }
 
     private String latest(List<History.Point> points) {
-        double value =
-                points.isEmpty() ? Double.NaN : points.get(points.size() - 1).value();
+        double value = points.isEmpty() ? Double.NaN : points.getLast().value();
         return Double.isNaN(value) ? Figures.UNKNOWN : unit.format().apply(value);
     }
 

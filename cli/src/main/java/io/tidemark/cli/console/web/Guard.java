@@ -30,7 +30,7 @@ record Guard(int port, String token) {
      * @param origins its Origin headers
      */
     Optional<String> refusal(String path, List<String> hosts, List<String> origins) {
-        String host = hosts.size() == 1 ? hosts.get(0).toLowerCase(Locale.ROOT) : "";
+        String host = hosts.size() == 1 ? hosts.getFirst().toLowerCase(Locale.ROOT) : "";
         String suffix = port == DEFAULT_PORT ? "" : ":" + port;
         if (!host.equals("127.0.0.1" + suffix) && !host.equals("localhost" + suffix)) {
             return Optional.of("the Host header must be 127.0.0.1" + suffix + " or localhost" + suffix

@@ -43,7 +43,7 @@ public final class Templates {
     }
 
     private static Template compiled(String name) {
-        return COMPILED.computeIfAbsent(name, unused -> COMPILER.compile(source(name)));
+        return COMPILED.computeIfAbsent(name, _ -> COMPILER.compile(source(name)));
     }
 
     private static String source(String name) {
@@ -62,7 +62,7 @@ public final class Templates {
         @Override
         public Mustache.@Nullable VariableFetcher createFetcher(Object context, String name) {
             if (context instanceof Collection<?> && name.equals("any")) {
-                return (collection, unused) -> !((Collection<?>) collection).isEmpty();
+                return (collection, _) -> !((Collection<?>) collection).isEmpty();
             }
             if (!context.getClass().getName().startsWith("io.tidemark.")) {
                 return context instanceof Map<?, ?> ? super.createFetcher(context, name) : null;
@@ -70,7 +70,7 @@ public final class Templates {
             for (Method method : context.getClass().getDeclaredMethods()) {
                 if (method.getName().equals(name) && method.getParameterCount() == 0) {
                     method.setAccessible(true);
-                    return (model, unused) -> method.invoke(model);
+                    return (model, _) -> method.invoke(model);
                 }
             }
             return null;

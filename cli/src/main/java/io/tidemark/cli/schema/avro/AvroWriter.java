@@ -161,9 +161,9 @@ final class AvroWriter {
         }
         if (branches.size() > 1 && !inDefault) {
             throw walk.refuse("could be " + names(branches) + "; name one, as in {\""
-                    + branches.get(0).getFullName() + "\": ...}");
+                    + branches.getFirst().getFullName() + "\": ...}");
         }
-        writeBranch(union, branches.get(0), value);
+        writeBranch(union, branches.getFirst(), value);
     }
 
     private void writeBranch(Schema union, Schema branch, JsonElement value) throws IOException, SchemaException {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.schema.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaLocation;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** The drafts of JSON Schema, with every keyword counted by a {@link Meter}. Not thread-safe. */
 final class Drafts {
@@ -33,7 +33,7 @@ final class Drafts {
     }
 
     Dialect named(String id) {
-        return dialects.computeIfAbsent(id, unused -> countedDialect(standard(id)));
+        return dialects.computeIfAbsent(id, _ -> countedDialect(standard(id)));
     }
 
     private static Dialect standard(String id) {
@@ -65,7 +65,7 @@ final class Drafts {
                     @Override
                     public KeywordValidator newValidator(
                             SchemaLocation location, JsonNode argument, Schema parent, SchemaContext context) {
-                        KeywordValidator validator = FORMATS.contains(argument.asText())
+                        KeywordValidator validator = FORMATS.contains(argument.asString(""))
                                 ? super.newValidator(location, argument, parent, context)
                                 : new AnnotationKeyword("format").newValidator(location, argument, parent, context);
                         return meter.counted(validator, argument);

@@ -43,8 +43,8 @@ final class GivenSchemas extends SchemaLoader {
                     + (texts.isEmpty() ? "none" : "several") + " of the schema's references");
         }
         // One document can be loaded under many addresses.
-        meter.addCompiling(200L * documents.size() + 2L * texts.get(0).length());
-        return () -> new ByteArrayInputStream(texts.get(0).getBytes(UTF_8));
+        meter.addCompiling(200L * documents.size() + 2L * texts.getFirst().length());
+        return () -> new ByteArrayInputStream(texts.getFirst().getBytes(UTF_8));
     }
 
     /** Higher is better, and 0 is none. A name is relative to the document that uses it, so it may be only the end of the address. */

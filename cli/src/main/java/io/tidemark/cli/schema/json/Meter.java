@@ -1,7 +1,5 @@
 package io.tidemark.cli.schema.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.KeywordValidator;
@@ -16,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Counts the validator's work, keyword by keyword, and ends it at the limit. Not thread-safe. */
 final class Meter {
@@ -67,7 +67,7 @@ final class Meter {
             addHashing(argument);
         } else if (keyword.equals("pattern")) {
             // The library would log a pattern that fails to compile.
-            pattern(argument.asText());
+            pattern(argument.asString(""));
         }
     }
 
@@ -105,7 +105,7 @@ final class Meter {
             long digits = number.precision() + Math.abs((long) number.scale());
             return digits * digits / 16;
         }
-        long characters = node.isTextual() ? node.textValue().length() : 0;
+        long characters = node.isString() ? node.stringValue().length() : 0;
         for (Map.Entry<String, JsonNode> property : node.properties()) {
             characters += property.getKey().length();
         }

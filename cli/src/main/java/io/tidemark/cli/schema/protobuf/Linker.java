@@ -108,7 +108,7 @@ final class Linker {
 
     private static boolean isKeyAndValue(List<FieldDescriptorProto> fields) {
         return fields.stream().map(FieldDescriptorProto::getNumber).toList().equals(List.of(1, 2))
-                && !fields.get(0).hasTypeName()
+                && !fields.getFirst().hasTypeName()
                 && fields.stream().allMatch(field -> field.getLabel() == FieldDescriptorProto.Label.LABEL_OPTIONAL);
     }
 

@@ -21,7 +21,7 @@ final class MessageIndexes {
         } else if (found.size() > 1) {
             throw ambiguity(indexes, found, "name the message of a schema file, with the format prefixed");
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** As Java's deserializer counts in this form of the schema. */
@@ -43,7 +43,7 @@ final class MessageIndexes {
     }
 
     static List<Descriptor> candidates(FileDescriptor file, List<Integer> indexes) {
-        List<Descriptor> found = at(file.getMessageTypes(), indexes.get(0));
+        List<Descriptor> found = at(file.getMessageTypes(), indexes.getFirst());
         for (int index : indexes.subList(1, indexes.size())) {
             found = found.stream()
                     .flatMap(parent -> at(parent.getNestedTypes(), index).stream())

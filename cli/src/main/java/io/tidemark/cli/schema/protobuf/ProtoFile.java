@@ -164,7 +164,7 @@ public final class ProtoFile {
                             ? "the schema has no message " + name + "; it has " + messageNames()
                             : "several messages are named " + name + ": " + matches);
         }
-        return requireNonNull(types.get(matches.get(0)));
+        return requireNonNull(types.get(matches.getFirst()));
     }
 
     private static Map<String, Descriptor> messagesOf(List<FileDescriptor> files) {

@@ -185,6 +185,6 @@ final class ProtoReader {
     }
 
     private static ByteString last(List<ByteString> parts) {
-        return parts.isEmpty() ? ByteString.EMPTY : parts.get(parts.size() - 1);
+        return parts.isEmpty() ? ByteString.EMPTY : parts.getLast();
     }
 }

@@ -232,7 +232,7 @@ final class ProtoWriter {
         if (symbol == null) {
             throw walk.expected(
                     "a value of " + type.getFullName() + ", such as "
-                            + type.getValues().get(0),
+                            + type.getValues().getFirst(),
                     value);
         }
         return symbol;

@@ -117,6 +117,6 @@ final class WireFields {
                 parts.remove(earlier);
             }
         }
-        parts.computeIfAbsent(field, unused -> new ArrayList<>(1)).add(content);
+        parts.computeIfAbsent(field, _ -> new ArrayList<>(1)).add(content);
     }
 }

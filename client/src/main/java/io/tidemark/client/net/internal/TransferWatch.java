@@ -90,7 +90,7 @@ public final class TransferWatch extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message);
         if (watched == null) {
             // The read may have ended the TLS handshake, after which streams begin.
-            var unused = attach(context);
+            var _ = attach(context);
             return;
         }
         boolean isPart = watched.hasData ? watched.hasPart : sizeBytes >= MIN_PART_BYTES;
@@ -217,8 +217,7 @@ public final class TransferWatch extends ChannelInboundHandlerAdapter {
         /** A peer that sends and never reads must not make reports pile up. */
         void report() {
             if (grpc.channel().isWritable()) {
-                var unused =
-                        http2.encoder().writePing(grpc, !isServer, isServer ? REPORT : KEEPALIVE, grpc.newPromise());
+                var _ = http2.encoder().writePing(grpc, !isServer, isServer ? REPORT : KEEPALIVE, grpc.newPromise());
                 http2.flush(grpc);
             }
         }

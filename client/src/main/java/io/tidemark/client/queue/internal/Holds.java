@@ -133,14 +133,14 @@ final class Holds {
     }
 
     private static void append(List<Ack> acks, Hold hold) {
-        Ack last = acks.isEmpty() ? null : acks.get(acks.size() - 1);
+        Ack last = acks.isEmpty() ? null : acks.getLast();
         long first = hold.offset;
         if (last != null
                 && last.last() + 1 == first
                 && last.type() == hold.type
                 && last.delayMs() == hold.delayMs
                 && last.batchEpoch() == hold.batchEpoch) {
-            first = acks.remove(acks.size() - 1).first();
+            first = acks.removeLast().first();
         }
         acks.add(new Ack(hold.partition, first, hold.offset, hold.type, hold.delayMs, hold.batchEpoch));
     }

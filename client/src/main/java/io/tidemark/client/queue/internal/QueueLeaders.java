@@ -58,7 +58,7 @@ final class QueueLeaders {
                     .forEach(each -> leaders.put(new Partition(topic.topicId(), each.partition()), each.leader()));
         }
         leading = new TreeSet<>(leaders.values());
-        leading.forEach(id -> sessions.computeIfAbsent(id, unused -> new LeaderSession(id, shared)));
+        leading.forEach(id -> sessions.computeIfAbsent(id, _ -> new LeaderSession(id, shared)));
         SortedMap<Integer, SortedSet<Partition>> byLeader = new TreeMap<>();
         assignment.forEach(each ->
                 byLeader.computeIfAbsent(leaderOf(each), id -> new TreeSet<>()).add(each));

@@ -255,7 +255,7 @@ public final class QueueMember {
         arrived.add(next);
         long sinceNs =
                 nowNs() - Math.min(ISOLATION_WAIT.toNanos(), settings.maxHold().toNanos() / 2);
-        long leftNs = next.get(0).hold().sinceNs - sinceNs;
+        long leftNs = next.getFirst().hold().sinceNs - sinceNs;
         if (leftNs > 0 && (leaders.isFetchingSince(sinceNs) || holds.isEndingLastAttemptSince(sinceNs))) {
             isolationTimer = cluster.loop().schedule(Duration.ofNanos(leftNs), this::stepSoon);
             return false;
@@ -318,7 +318,7 @@ public final class QueueMember {
                 }
             }
             if (!records.isEmpty()) {
-                HeldRecord first = records.get(0);
+                HeldRecord first = records.getFirst();
                 first.hold().mayBeLastAttempt = records.size() == 1 && first.deliveries() > 1;
                 arrived.add(records);
                 leaders.onRecords();

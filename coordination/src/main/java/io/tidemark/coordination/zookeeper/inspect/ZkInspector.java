@@ -168,7 +168,7 @@ public final class ZkInspector implements AutoCloseable {
             names.sort(Collections.reverseOrder());
             String prefix = path.equals("/") ? "/" : path + "/";
             names.replaceAll(name -> prefix + name);
-            return names;
+            return List.copyOf(names);
         } catch (KeeperException.NoNodeException e) {
             return List.of();
         } catch (KeeperException e) {

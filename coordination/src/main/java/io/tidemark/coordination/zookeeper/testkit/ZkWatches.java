@@ -54,6 +54,7 @@ public final class ZkWatches implements ZkTree.Changes {
         fire(onChildren, path);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the constant stands for no watch.
     private static void add(NavigableMap<String, List<Entry>> to, long session, String path, ZkWatch watch) {
         if (watch != ZkWatch.NONE) {
             to.computeIfAbsent(path, unwatched -> new ArrayList<>()).add(new Entry(session, watch));

@@ -47,7 +47,7 @@ public final class FindCoordinatorMessages {
             if (out.since(4)) {
                 out.structs(coordinators, Coordinator::write);
             } else {
-                coordinators.get(0).writeAlone(out);
+                coordinators.getFirst().writeAlone(out);
             }
         }
 

@@ -45,7 +45,7 @@ public final class LeaveGroupMessages {
                 out.error(
                         errorCode != KafkaError.NONE || members.isEmpty()
                                 ? errorCode
-                                : members.get(0).errorCode());
+                                : members.getFirst().errorCode());
             }
         }
     }

@@ -88,7 +88,7 @@ public final class OffsetFetchMessages {
             if (out.since(8)) {
                 out.structs(groups, GroupResult::write);
             } else {
-                groups.get(0).write(out);
+                groups.getFirst().write(out);
             }
         }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public record TieredEpochs(List<EpochStart> tiered, Log log) implements LeaderEpochs {
     @Override
     public List<EpochStart> entries() {
-        int last = tiered.isEmpty() ? -1 : tiered.get(tiered.size() - 1).epoch();
+        int last = tiered.isEmpty() ? -1 : tiered.getLast().epoch();
         return Stream.concat(tiered.stream(), log.epochs().entries().stream().filter(entry -> entry.epoch() > last))
                 .toList();
     }
@@ -21,11 +21,13 @@ public record TieredEpochs(List<EpochStart> tiered, Log log) implements LeaderEp
     public Optional<EpochEnd> endOf(int epoch) {
         List<EpochStart> local = log.epochs().entries();
         if (epoch < 0
-                || (local.isEmpty() ? tiered.isEmpty() : epoch >= local.get(0).epoch())) {
+                || (local.isEmpty()
+                        ? tiered.isEmpty()
+                        : epoch >= local.getFirst().epoch())) {
             return log.epochs().endOf(epoch);
         }
         // A mirror's leader opens no epoch of its own, so it has none after a restart at the tier end.
-        long endOffset = local.isEmpty() ? log.end().offset() : local.get(0).startOffset();
+        long endOffset = local.isEmpty() ? log.end().offset() : local.getFirst().startOffset();
         for (int i = tiered.size() - 1; i >= 0; i--) {
             EpochStart entry = tiered.get(i);
             if (entry.epoch() <= epoch) {

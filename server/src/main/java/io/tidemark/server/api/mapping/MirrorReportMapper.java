@@ -40,16 +40,13 @@ public final class MirrorReportMapper {
                 .setPartition(report.partition().partition())
                 .setTopicId(report.topicId().toString())
                 .setLeaderEpoch(report.leaderEpoch());
-        if (report.request() instanceof MirrorReport.Stop stop) {
-            wire.setStop(stop.reason());
-        } else if (report.request() instanceof MirrorReport.RaiseEpoch raise) {
-            wire.setRaiseEpoch(raise.atLeast());
-        } else if (report.request() instanceof MirrorReport.StartAt start) {
-            wire.getStartAtBuilder().setOffset(start.offset()).setSkippedOffsets(start.skippedOffsets());
-        } else if (report.request() instanceof MirrorReport.ResetDone done) {
-            wire.setResetDone(done.partitionEpoch());
-        } else {
-            wire.setCaughtUpMs(((MirrorReport.CaughtUp) report.request()).wallMs());
+        switch (report.request()) {
+            case MirrorReport.Stop stop -> wire.setStop(stop.reason());
+            case MirrorReport.RaiseEpoch raise -> wire.setRaiseEpoch(raise.atLeast());
+            case MirrorReport.StartAt start ->
+                wire.getStartAtBuilder().setOffset(start.offset()).setSkippedOffsets(start.skippedOffsets());
+            case MirrorReport.ResetDone done -> wire.setResetDone(done.partitionEpoch());
+            case MirrorReport.CaughtUp caughtUp -> wire.setCaughtUpMs(caughtUp.wallMs());
         }
         return wire.build();
     }

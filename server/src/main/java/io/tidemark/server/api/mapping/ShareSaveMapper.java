@@ -21,7 +21,7 @@ public final class ShareSaveMapper {
     /** @param requests claims and saves of one queue; at least one */
     public static SaveQueueRequest saveRequest(List<ShareRequest> requests) {
         SaveQueueRequest.Builder wire =
-                SaveQueueRequest.newBuilder().setGroup(requests.get(0).group());
+                SaveQueueRequest.newBuilder().setGroup(requests.getFirst().group());
         for (ShareRequest request : requests) {
             SaveQueueRequest.Entry.Builder entry = SaveQueueRequest.Entry.newBuilder();
             if (request instanceof ShareRequest.Save save) {
@@ -61,17 +61,16 @@ public final class ShareSaveMapper {
         SaveQueueResponse.Builder wire = SaveQueueResponse.newBuilder();
         for (Response response : responses) {
             SaveQueueResponse.Entry.Builder entry = SaveQueueResponse.Entry.newBuilder();
-            if (response instanceof ShareResponse.Claimed claimed) {
-                entry.setClaim(claimed.claim())
-                        .setState(ShareMapper.toWire(claimed.state()))
-                        .setPolicy(ShareMapper.toWire(claimed.policy()))
-                        .setMemoryLow(claimed.isMemoryLow());
-            } else if (response instanceof ShareResponse.Saved saved) {
-                entry.setPolicy(ShareMapper.toWire(saved.policy())).setMemoryLow(saved.isMemoryLow());
-            } else if (response instanceof Response.Failed failed) {
-                entry.setFailure(failed.message());
-            } else {
-                entry.setFenced(true);
+            switch (response) {
+                case ShareResponse.Claimed claimed ->
+                    entry.setClaim(claimed.claim())
+                            .setState(ShareMapper.toWire(claimed.state()))
+                            .setPolicy(ShareMapper.toWire(claimed.policy()))
+                            .setMemoryLow(claimed.isMemoryLow());
+                case ShareResponse.Saved saved ->
+                    entry.setPolicy(ShareMapper.toWire(saved.policy())).setMemoryLow(saved.isMemoryLow());
+                case Response.Failed failed -> entry.setFailure(failed.message());
+                default -> entry.setFenced(true);
             }
             wire.addEntries(entry);
         }

@@ -54,7 +54,7 @@ public final class UserService extends UserServiceGrpc.UserServiceImplBase {
             api.authorizeAlter(caller);
             api.alter(caller, List.of(UserMapper.change(request)), validateOnly, outcome -> {
                 if (outcome.error() == ErrorCode.NONE) {
-                    responder.respond(UserMapper.toWire(outcome.results().get(0)), ErrorCode.NONE);
+                    responder.respond(UserMapper.toWire(outcome.results().getFirst()), ErrorCode.NONE);
                 } else {
                     refuse(responder, outcome.error(), outcome.message());
                 }

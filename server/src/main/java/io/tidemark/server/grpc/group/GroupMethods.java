@@ -73,20 +73,21 @@ public final class GroupMethods implements UnaryService.Methods {
                         ? AdminMapper.refusal(method, error(request, failed.error()), Responses.brief(failed.message()))
                         : (A) toWire(caller, request, response));
         boolean validateOnly = VALIDATIONS.contains(method.getFullMethodName());
-        if (request instanceof FindCoordinatorRequest find) {
-            api.find(caller, find.getGroup(), respond);
-        } else if (request instanceof ListGroupsRequest) {
-            api.list(caller, respond);
-        } else if (request instanceof DeleteGroupRequest delete && validateOnly) {
-            var deletion = new GroupEvent.DeleteGroups(api.newToken(), new TreeSet<>(Set.of(delete.getGroup())));
-            return api.call(caller, new GroupEvent.Validation(delete.getGroup(), deletion), respond);
-        } else if (request instanceof DeleteGroupRequest delete) {
-            api.delete(caller, delete.getGroup(), respond);
-        } else {
-            GroupEvent.GroupRequest event = fromWire(caller, request, host, respond);
-            if (event != null) {
-                return api.call(
-                        caller, validateOnly ? new GroupEvent.Validation(event.group(), event) : event, respond);
+        switch (request) {
+            case FindCoordinatorRequest find -> api.find(caller, find.getGroup(), respond);
+            case ListGroupsRequest _ -> api.list(caller, respond);
+            case DeleteGroupRequest delete
+            when validateOnly -> {
+                var deletion = new GroupEvent.DeleteGroups(api.newToken(), new TreeSet<>(Set.of(delete.getGroup())));
+                return api.call(caller, new GroupEvent.Validation(delete.getGroup(), deletion), respond);
+            }
+            case DeleteGroupRequest delete -> api.delete(caller, delete.getGroup(), respond);
+            default -> {
+                GroupEvent.GroupRequest event = fromWire(caller, request, host, respond);
+                if (event != null) {
+                    return api.call(
+                            caller, validateOnly ? new GroupEvent.Validation(event.group(), event) : event, respond);
+                }
             }
         }
         return () -> {};
@@ -97,23 +98,17 @@ public final class GroupMethods implements UnaryService.Methods {
             Caller caller, Object request, String host, Consumer<Response> respond) {
         long token = api.newToken();
         try {
-            if (request instanceof GroupHeartbeatRequest heartbeat) {
-                return GroupRequestMapper.heartbeat(token, heartbeat, host);
-            } else if (request instanceof CommitOffsetsRequest commit) {
-                return GroupRequestMapper.commit(token, commit);
-            } else if (request instanceof FetchOffsetsRequest fetch) {
-                return GroupRequestMapper.fetch(token, fetch);
-            } else if (request instanceof DeleteOffsetsRequest delete) {
-                return GroupRequestMapper.delete(token, delete);
-            } else if (request instanceof FetchQueueProgressRequest fetch) {
-                return new ShareRequest.ReadStates(token, fetch.getGroup());
-            } else if (request instanceof DeleteQueueProgressRequest delete) {
-                return new ShareRequest.DeleteStates(
-                        token, delete.getGroup(), new TreeSet<>(Set.of(delete.getTopic())));
-            } else if (request instanceof SeekQueueRequest seek) {
-                return QueueAdminMapper.seek(token, seek, topicIds(caller));
-            }
-            return new GroupEvent.Describe(token, ((DescribeGroupRequest) request).getGroup());
+            return switch (request) {
+                case GroupHeartbeatRequest heartbeat -> GroupRequestMapper.heartbeat(token, heartbeat, host);
+                case CommitOffsetsRequest commit -> GroupRequestMapper.commit(token, commit);
+                case FetchOffsetsRequest fetch -> GroupRequestMapper.fetch(token, fetch);
+                case DeleteOffsetsRequest delete -> GroupRequestMapper.delete(token, delete);
+                case FetchQueueProgressRequest fetch -> new ShareRequest.ReadStates(token, fetch.getGroup());
+                case DeleteQueueProgressRequest delete ->
+                    new ShareRequest.DeleteStates(token, delete.getGroup(), new TreeSet<>(Set.of(delete.getTopic())));
+                case SeekQueueRequest seek -> QueueAdminMapper.seek(token, seek, topicIds(caller));
+                default -> new GroupEvent.Describe(token, ((DescribeGroupRequest) request).getGroup());
+            };
         } catch (IllegalArgumentException e) {
             respond.accept(new Response.Failed(GroupError.INVALID_REQUEST, String.valueOf(e.getMessage())));
             return null;
@@ -132,44 +127,37 @@ public final class GroupMethods implements UnaryService.Methods {
     private Function<String, Optional<TopicId>> topicIds(Caller caller) {
         return topic -> Optional.ofNullable(metadata.lookUp(caller, new TopicSelection.ByName(List.of(topic)))
                 .topics()
-                .get(0)
+                .getFirst()
                 .id());
     }
 
     private Message toWire(Caller caller, Object request, Response response) {
         Function<TopicId, String> names =
                 id -> metadata.topicsById(caller).apply(id).name();
-        if (response instanceof Response.Located located) {
-            return GroupResponseMapper.located(metadata, caller, located.brokerId());
-        } else if (response instanceof Response.Assigned assigned) {
-            return GroupResponseMapper.assigned(assigned, names);
-        } else if (response instanceof Response.PartitionResults results && request instanceof SeekQueueRequest) {
-            return SeekQueueResponse.newBuilder()
-                    .addAllResults(GroupResponseMapper.results(results))
-                    .build();
-        } else if (response instanceof Response.PartitionResults results) {
-            return request instanceof CommitOffsetsRequest
-                    ? CommitOffsetsResponse.newBuilder()
-                            .addAllResults(GroupResponseMapper.results(results))
-                            .build()
-                    : DeleteOffsetsResponse.newBuilder()
-                            .addAllResults(GroupResponseMapper.results(results))
-                            .build();
-        } else if (response instanceof Response.Fetched fetched) {
-            return GroupResponseMapper.fetched(fetched);
-        } else if (response instanceof Response.Listed listed) {
-            return GroupResponseMapper.listed(listed);
-        } else if (response instanceof Response.ConsumerDescription group) {
-            return GroupResponseMapper.described(group, names);
-        } else if (response instanceof Response.ClassicDescription group) {
-            return GroupResponseMapper.described(group, caller::sees);
-        } else if (response instanceof ShareResponse.ShareDescription queue) {
-            return GroupResponseMapper.described(queue, names);
-        } else if (response instanceof ShareResponse.States states) {
-            return QueueAdminMapper.progress(states, topicIds(caller));
-        } else if (response instanceof ShareResponse.TopicResults results) {
-            return QueueAdminMapper.deleted(results);
-        }
-        return DeleteGroupResponse.getDefaultInstance();
+        return switch (response) {
+            case Response.Located located -> GroupResponseMapper.located(metadata, caller, located.brokerId());
+            case Response.Assigned assigned -> GroupResponseMapper.assigned(assigned, names);
+            case Response.PartitionResults results
+            when request instanceof SeekQueueRequest ->
+                SeekQueueResponse.newBuilder()
+                        .addAllResults(GroupResponseMapper.results(results))
+                        .build();
+            case Response.PartitionResults results ->
+                request instanceof CommitOffsetsRequest
+                        ? CommitOffsetsResponse.newBuilder()
+                                .addAllResults(GroupResponseMapper.results(results))
+                                .build()
+                        : DeleteOffsetsResponse.newBuilder()
+                                .addAllResults(GroupResponseMapper.results(results))
+                                .build();
+            case Response.Fetched fetched -> GroupResponseMapper.fetched(fetched);
+            case Response.Listed listed -> GroupResponseMapper.listed(listed);
+            case Response.ConsumerDescription group -> GroupResponseMapper.described(group, names);
+            case Response.ClassicDescription group -> GroupResponseMapper.described(group, caller::sees);
+            case ShareResponse.ShareDescription queue -> GroupResponseMapper.described(queue, names);
+            case ShareResponse.States states -> QueueAdminMapper.progress(states, topicIds(caller));
+            case ShareResponse.TopicResults results -> QueueAdminMapper.deleted(results);
+            default -> DeleteGroupResponse.getDefaultInstance();
+        };
     }
 }

@@ -63,13 +63,13 @@ final class AckLedger {
     /** @param slice with at least one record */
     void sent(Plain.Slice slice) {
         Owned state = requireOwned(slice.partition());
-        long firstOffset = slice.records().get(0).offset();
+        long firstOffset = slice.records().getFirst().offset();
         // The first condition excludes late acks from an earlier assignment. The second is a reset after an offset out
         // of range.
         if (state.sent == NONE || firstOffset < state.sent) {
             state.acked = firstOffset;
         }
-        state.sentRecords = slice.records().get(slice.records().size() - 1).offset() + 1;
+        state.sentRecords = slice.records().getLast().offset() + 1;
         state.sent = slice.nextOffset();
         highestSent.merge(slice.partition(), state.sent, Math::max);
     }

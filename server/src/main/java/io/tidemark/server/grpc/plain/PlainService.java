@@ -245,7 +245,7 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
 
     private <Q> StreamObserver<Q> beginMember(ReadingCall<Q, ?> subscriber) {
         members.add(subscriber);
-        var unused = subscriber.left().thenRun(() -> members.remove(subscriber));
+        var _ = subscriber.left().thenRun(() -> members.remove(subscriber));
         subscriber.begin();
         return subscriber.requests();
     }

@@ -43,7 +43,7 @@ public final class StoppablePublishes implements PublishPort {
         if (failure.outcome() == ErrorCode.Outcome.UNKNOWN) {
             answer.accept(refusal(failure, ErrorCode.NOT_LEADER_OR_FOLLOWER, "may have been written"));
         } else {
-            var unused = doubtsReported.thenRun(
+            var _ = doubtsReported.thenRun(
                     () -> answer.accept(refusal(failure, ErrorCode.BROKER_SHUTTING_DOWN, "was not written")));
         }
     }

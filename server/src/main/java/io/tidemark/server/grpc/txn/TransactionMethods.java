@@ -127,21 +127,22 @@ public final class TransactionMethods implements UnaryService.Methods {
     }
 
     private static TxnRequest fromWire(Object request) {
-        if (request instanceof InitTransactionsRequest init) {
-            return new TxnRequest.Init(
-                    init.getTransactionalId(),
-                    init.getTimeoutMs(),
-                    init.hasCurrent() ? TxnMapper.fromWire(init.getCurrent()) : null);
-        } else if (request instanceof EndTransactionRequest end) {
-            return new TxnRequest.End(
-                    end.getTransactionalId(),
-                    producer(end.hasProducer(), end.getProducer()),
-                    end.getCommit(),
-                    TxnProtocol.V2);
-        } else if (request instanceof AbortTransactionRequest abort) {
-            return new TxnRequest.Abort(abort.getTransactionalId(), abort.getValidateOnly());
-        }
-        return new TxnRequest.Describe(((DescribeTransactionRequest) request).getTransactionalId());
+        return switch (request) {
+            case InitTransactionsRequest init ->
+                new TxnRequest.Init(
+                        init.getTransactionalId(),
+                        init.getTimeoutMs(),
+                        init.hasCurrent() ? TxnMapper.fromWire(init.getCurrent()) : null);
+            case EndTransactionRequest end ->
+                new TxnRequest.End(
+                        end.getTransactionalId(),
+                        producer(end.hasProducer(), end.getProducer()),
+                        end.getCommit(),
+                        TxnProtocol.V2);
+            case AbortTransactionRequest abort ->
+                new TxnRequest.Abort(abort.getTransactionalId(), abort.getValidateOnly());
+            default -> new TxnRequest.Describe(((DescribeTransactionRequest) request).getTransactionalId());
+        };
     }
 
     /** An absent message would read as producer 0 in epoch 0, which exists. */

@@ -180,7 +180,7 @@ final class AclRequests {
 
     private static CompletableFuture<AclApi.Altered> attempt(AclChange change, AdminJob job) {
         return completedFuture(change)
-                .thenCompose(unused -> job.ask(ResourceType.CLUSTER, (api, caller) -> {
+                .thenCompose(_ -> job.ask(ResourceType.CLUSTER, (api, caller) -> {
                     CompletableFuture<AclApi.Altered> altered = new CompletableFuture<>();
                     api.acls().alter(caller, change, false, altered::complete);
                     return altered;
@@ -197,7 +197,7 @@ final class AclRequests {
     }
 
     private static DescribeAclsMessages.Resource resource(List<Creation> bindings) {
-        Creation first = bindings.get(0);
+        Creation first = bindings.getFirst();
         return new DescribeAclsMessages.Resource(
                 first.resourceType(),
                 first.resourceName(),

@@ -56,7 +56,7 @@ final class AclSearch {
         Predicate<Creation> matcher = AclBindings.matcher(filter);
         Key key = new Key(AclBindings.exactName(filter), filter.principalFilter(), filter.hostFilter());
         List<Entry> candidates = indexes.computeIfAbsent(
-                        key.parts(), unused -> entries.stream().collect(Collectors.groupingBy(key::samePartsOf)))
+                        key.parts(), _ -> entries.stream().collect(Collectors.groupingBy(key::samePartsOf)))
                 .getOrDefault(key, List.of());
         comparisons += candidates.size();
         requireWithinBounds();

@@ -149,8 +149,9 @@ final class AdminJob {
     /** The topic in this broker's view; empty if it is unknown or hidden from the caller. */
     Optional<TopicState> topic(String name) {
         return caller().sees(name)
-                ? Optional.ofNullable(
-                        topics(new TopicSelection.ByName(List.of(name))).get(0).state())
+                ? Optional.ofNullable(topics(new TopicSelection.ByName(List.of(name)))
+                        .getFirst()
+                        .state())
                 : Optional.empty();
     }
 
@@ -211,7 +212,7 @@ final class AdminJob {
             CompletableFuture<Boolean> paused = new CompletableFuture<>();
             scheduler.schedule(pause, () -> paused.complete(true));
             Duration next = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
-            return paused.thenCompose(unused -> repeat(attempt, isFinal, limit.minus(pause), next));
+            return paused.thenCompose(_ -> repeat(attempt, isFinal, limit.minus(pause), next));
         });
     }
 
@@ -246,12 +247,11 @@ final class AdminJob {
         for (T part : parts) {
             int before = results.size() - MAX_CONCURRENT;
             CompletableFuture<?> turn = before < 0 ? completedFuture(true) : results.get(before);
-            results.add(turn.thenCompose(unused -> step.apply(part))
-                    .exceptionally(cause -> failed.apply(part, noted(cause))));
+            results.add(
+                    turn.thenCompose(_ -> step.apply(part)).exceptionally(cause -> failed.apply(part, noted(cause))));
         }
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                .thenApply(
-                        unused -> results.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
     }
 
     /** The refusal behind a failed step, which is noted for {@link #outcome}. */

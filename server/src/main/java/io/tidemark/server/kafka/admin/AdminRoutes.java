@@ -141,7 +141,7 @@ public final class AdminRoutes {
             BiFunction<Q, AdminJob, CompletableFuture<R>> handler) {
         return Route.of(kind, throttleKind, leaderships, (request, exchange) -> {
             AdminJob job = new AdminJob(api, scheduler, clock, exchange, timeoutMs.applyAsInt(request));
-            var unused = handler.apply(request, job)
+            var _ = handler.apply(request, job)
                     .thenAccept(response -> exchange.respond(response, job.outcome()))
                     .exceptionally(cause -> {
                         exchange.close(String.valueOf(job.noted(cause).getMessage()));

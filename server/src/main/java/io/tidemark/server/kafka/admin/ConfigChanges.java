@@ -61,7 +61,7 @@ final class ConfigChanges {
                 Duplicates.group(
                         request.resources(), each -> ConfigResource.key(each.resourceType(), each.resourceName())),
                 group -> alter(Duplicates.only(group, "resource"), replaceAll, request.validateOnly(), job),
-                (group, refusal) -> result(group.get(0), refusal.error(), refusal.getMessage()));
+                (group, refusal) -> result(group.getFirst(), refusal.error(), refusal.getMessage()));
     }
 
     private CompletableFuture<ResourceResult> alter(
@@ -79,7 +79,7 @@ final class ConfigChanges {
             }
             default -> alterAtController(named, replaceAll, validateOnly, job);
         };
-        return changed.thenApply(unused -> result(named, KafkaError.NONE, null));
+        return changed.thenApply(_ -> result(named, KafkaError.NONE, null));
     }
 
     private CompletableFuture<?> alterAtController(
@@ -106,8 +106,8 @@ final class ConfigChanges {
                 .setReplaceAll(replaceAll)
                 .setValidateOnly(validateOnly);
         for (List<Config> group : Duplicates.group(resource.configs(), Config::name)) {
-            Config config =
-                    Duplicates.only(group, "resource's key \"" + group.get(0).name() + "\"");
+            Config config = Duplicates.only(
+                    group, "resource's key \"" + group.getFirst().name() + "\"");
             switch (config.configOperation()) {
                 case SET -> change.putSet(config.name(), value(config));
                 case DELETE -> change.addUnset(config.name());

@@ -37,8 +37,8 @@ final class ConfigDescriptions {
                                 request.resources(),
                                 each -> ConfigResource.key(each.resourceType(), each.resourceName())),
                         group -> completedFuture(
-                                result(group.get(0), KafkaError.NONE, null, describe(group, request, job))),
-                        (group, refusal) -> result(group.get(0), refusal.error(), refusal.getMessage(), List.of()))
+                                result(group.getFirst(), KafkaError.NONE, null, describe(group, request, job))),
+                        (group, refusal) -> result(group.getFirst(), refusal.error(), refusal.getMessage(), List.of()))
                 .thenApply(Response::new);
     }
 
@@ -48,14 +48,14 @@ final class ConfigDescriptions {
                 .toList();
         boolean wantsAll = filters.contains(List.of());
         Set<String> keys = filters.stream().flatMap(List::stream).collect(Collectors.toSet());
-        String name = mentions.get(0).resourceName();
-        List<ConfigResult> all = switch (mentions.get(0).resourceType()) {
+        String name = mentions.getFirst().resourceName();
+        List<ConfigResult> all = switch (mentions.getFirst().resourceType()) {
             case ConfigResource.GROUP_TYPE ->
                 GroupConfigs.describe(name, request.includeSynonyms(), request.includeDocumentation(), job);
             case ConfigResource.LOGGER_TYPE -> new LoggerConfigs(brokerId).describe(name, job);
-            default -> describe(ConfigResource.of(mentions.get(0).resourceType(), name, brokerId), request, job);
+            default -> describe(ConfigResource.of(mentions.getFirst().resourceType(), name, brokerId), request, job);
         };
-        List<ConfigResult> added = mentions.get(0).resourceType() == ConfigResource.TOPIC_TYPE
+        List<ConfigResult> added = mentions.getFirst().resourceType() == ConfigResource.TOPIC_TYPE
                 ? CutoverConfigs.of(job.topic(name), all, keys, request)
                 : List.of();
         return Stream.concat(all.stream(), added.stream())
@@ -94,7 +94,7 @@ final class ConfigDescriptions {
         });
         return new ConfigResult(
                 entry.key(),
-                values.isEmpty() ? null : values.get(0).value(),
+                values.isEmpty() ? null : values.getFirst().value(),
                 entry.scope() == Source.FILE,
                 code(entry.source()),
                 isSensitive,

@@ -22,6 +22,6 @@ final class Duplicates {
         if (group.size() > 1) {
             throw new Refusal(KafkaError.INVALID_REQUEST, "the request names this " + what + " more than once");
         }
-        return group.get(0);
+        return group.getFirst();
     }
 }

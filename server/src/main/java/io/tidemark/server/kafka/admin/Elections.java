@@ -38,7 +38,7 @@ final class Elections {
                 .distinct()
                 .toList();
         return completedFuture(request)
-                .thenCompose(unused -> {
+                .thenCompose(_ -> {
                     job.require(Access.toCluster(Operation.ALTER));
                     return elect(type(request), topics == null ? all(job) : named, topics == null, job);
                 })
@@ -99,7 +99,7 @@ final class Elections {
                                 : KafkaError.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                         decided.getDetail());
         };
-        return elected.thenApply(unused -> Map.entry(key, new PartitionResult(key.index(), KafkaError.NONE, null)));
+        return elected.thenApply(_ -> Map.entry(key, new PartitionResult(key.index(), KafkaError.NONE, null)));
     }
 
     /** An unclean election first asks the replicas for their log ends, and may end without a leader. */

@@ -41,7 +41,7 @@ final class LoggerConfigs {
         }
         SettingsChange change =
                 new SettingsChange(new TreeMap<>(request.getSetMap()), new TreeSet<>(request.getUnsetList()));
-        var unused = job.settings(
+        var _ = job.settings(
                 ResourceType.CLUSTER, (api, caller) -> api.alterLoggers(caller, change, request.getValidateOnly()));
     }
 

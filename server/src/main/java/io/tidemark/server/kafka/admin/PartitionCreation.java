@@ -23,7 +23,8 @@ final class PartitionCreation {
         return job.each(
                         Duplicates.group(request.topics(), Topic::name),
                         group -> grow(Duplicates.only(group, "topic"), request.validateOnly(), job),
-                        (group, refusal) -> new TopicResult(group.get(0).name(), refusal.error(), refusal.getMessage()))
+                        (group, refusal) ->
+                                new TopicResult(group.getFirst().name(), refusal.error(), refusal.getMessage()))
                 .thenApply(Response::new);
     }
 
@@ -52,6 +53,6 @@ final class PartitionCreation {
             job.requirePartitionQuota(CreatePartitionsMessages.API);
         }
         return job.call(ResourceType.TOPIC, AdminRequest.ADD_PARTITIONS, request.build())
-                .thenApply(unused -> new TopicResult(name, KafkaError.NONE, null));
+                .thenApply(_ -> new TopicResult(name, KafkaError.NONE, null));
     }
 }

@@ -66,9 +66,9 @@ final class PartitionMoves {
         // A new target for a moving partition first cancels its move, and is accepted once that has ended.
         return job.repeat(
                         () -> send(valid.stream().filter(this::isPending).toList()),
-                        unused -> valid.stream().noneMatch(this::isPending),
+                        _ -> valid.stream().noneMatch(this::isPending),
                         job.timeLeft())
-                .thenCompose(unused -> job.each(
+                .thenCompose(_ -> job.each(
                         targets.entrySet(),
                         target -> finish(target.getKey(), target.getValue().replicas()),
                         (target, refusal) -> result(target.getKey(), refusal.error(), refusal.getMessage())))
@@ -132,7 +132,7 @@ final class PartitionMoves {
         }
         AdminJob.succeeded(ResourceType.CLUSTER, Objects.requireNonNull(results.get(key)));
         return job.awaitView(() -> shows(job.requirePartition(key), target))
-                .thenApply(unused -> result(key, KafkaError.NONE, null));
+                .thenApply(_ -> result(key, KafkaError.NONE, null));
     }
 
     private static boolean shows(PartitionState state, @Nullable List<Integer> target) {

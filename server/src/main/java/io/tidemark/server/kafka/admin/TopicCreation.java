@@ -48,7 +48,7 @@ final class TopicCreation {
         return job.each(
                         Duplicates.group(request.topics(), Topic::name),
                         group -> create(Duplicates.only(group, "topic"), request.validateOnly(), job),
-                        (group, refusal) -> failed(group.get(0), refusal))
+                        (group, refusal) -> failed(group.getFirst(), refusal))
                 .thenApply(Response::new);
     }
 
@@ -159,7 +159,7 @@ final class TopicCreation {
                 replicas.isEmpty() ? orDefault(request.getPartitions(), "num.partitions", defaults) : replicas.size();
         int factor = replicas.isEmpty()
                 ? orDefault(request.getReplicationFactor(), "default.replication.factor", defaults)
-                : replicas.get(0).size();
+                : replicas.getFirst().size();
         return new TopicResult(name, uuid, KafkaError.NONE, null, KafkaError.NONE, partitions, factor, configs);
     }
 

@@ -29,7 +29,7 @@ final class TopicDeletion {
                                 request.topics(),
                                 topic -> topic.topicId() + (topic.name() == null ? "" : " " + topic.name())),
                         group -> delete(Duplicates.only(group, "topic"), job),
-                        (group, refusal) -> failed(group.get(0), refusal))
+                        (group, refusal) -> failed(group.getFirst(), refusal))
                 .thenApply(Response::new);
     }
 
@@ -51,13 +51,13 @@ final class TopicDeletion {
             job.requirePartitionQuota(DeleteTopicsMessages.API);
         }
         return job.call(ResourceType.TOPIC, AdminRequest.DELETE_TOPIC, request)
-                .thenApply(unused ->
+                .thenApply(_ ->
                         new TopicResult(name, id.map(TopicId::toUuid).orElse(Absent.TOPIC_ID), KafkaError.NONE, null));
     }
 
     private static TopicState byId(TopicId id, AdminJob job) {
         ClusterMetadata.Topic topic =
-                job.topics(new TopicSelection.ById(List.of(id))).get(0);
+                job.topics(new TopicSelection.ById(List.of(id))).getFirst();
         TopicState state = topic.state();
         if (state == null) {
             throw new Refusal(AdminErrors.ofTopic(topic.error()), "no topic that the caller may describe has this id");

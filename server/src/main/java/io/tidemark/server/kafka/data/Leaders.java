@@ -90,7 +90,7 @@ public final class Leaders {
     }
 
     private static @Nullable PartitionState state(ClusterMetadata cluster, TopicPartition partition) {
-        TopicState topic = cluster.topics().get(0).state();
+        TopicState topic = cluster.topics().getFirst().state();
         return topic == null ? null : topic.partitions().get(partition.partition());
     }
 }

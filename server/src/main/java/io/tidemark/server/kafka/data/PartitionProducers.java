@@ -125,6 +125,6 @@ final class PartitionProducers {
     }
 
     private static <T> @Nullable T only(List<T> list) {
-        return list.size() == 1 ? list.get(0) : null;
+        return list.size() == 1 ? list.getFirst() : null;
     }
 }

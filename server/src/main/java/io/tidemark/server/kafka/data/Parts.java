@@ -73,6 +73,6 @@ final class Parts<V, R> {
     }
 
     private void add(Function<Iterator<V>, R> partition) {
-        topics.get(topics.size() - 1).partitions().add(partition);
+        topics.getLast().partitions().add(partition);
     }
 }

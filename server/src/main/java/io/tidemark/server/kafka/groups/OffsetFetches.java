@@ -156,7 +156,7 @@ final class OffsetFetches {
     }
 
     private static SortedSet<Integer> indexes(SortedMap<Topic, SortedSet<Integer>> byTopic, Topic topic) {
-        return byTopic.computeIfAbsent(topic, unused -> new TreeSet<>());
+        return byTopic.computeIfAbsent(topic, _ -> new TreeSet<>());
     }
 
     private static Stream<OffsetFetchMessages.Topic> entries(Group group) {

@@ -111,7 +111,7 @@ final class ShareOffsetChanges {
     private UUID idOf(Caller caller, String topic) {
         TopicId id = metadata.lookUp(caller, new TopicSelection.ByName(List.of(topic)))
                 .topics()
-                .get(0)
+                .getFirst()
                 .id();
         return id == null ? Absent.TOPIC_ID : id.toUuid();
     }

@@ -96,7 +96,7 @@ final class ShareOffsetDescriptions {
         String name = asked.topicName();
         ClusterMetadata.Topic topic = metadata.lookUp(caller, new TopicSelection.ByName(List.of(name)))
                 .topics()
-                .get(0);
+                .getFirst();
         TopicId id = topic.id();
         KafkaError error = topic.error().isDenial() ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE;
         List<PartitionResult> partitions = new ArrayList<>();

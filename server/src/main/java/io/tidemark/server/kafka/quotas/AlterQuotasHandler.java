@@ -57,7 +57,7 @@ final class AlterQuotasHandler implements Route.Handler<Request, Response> {
         List<Entry> valid = new ArrayList<>();
         List<QuotaChange> changes = new ArrayList<>();
         for (List<Entry> same : byEntity.values()) {
-            Entry entry = same.get(0);
+            Entry entry = same.getFirst();
             try {
                 require(same.size() == 1, "the request names this entity twice");
                 changes.add(change(entry));

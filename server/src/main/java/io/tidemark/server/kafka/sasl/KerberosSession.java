@@ -3,14 +3,13 @@ package io.tidemark.server.kafka.sasl;
 import io.tidemark.core.config.internal.KerberosConfig;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.security.LoginQueue;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
@@ -84,7 +83,7 @@ final class KerberosSession implements SaslSession {
             }
             try {
                 return Optional.of(accept(token, key));
-            } catch (PrivilegedActionException | SaslException | RuntimeException e) {
+            } catch (SaslException | RuntimeException e) {
                 // The JDK's decoders throw unchecked exceptions too.
                 String detail = TicketFailures.detail(e);
                 Optional<SaslStep> verdict = TicketFailures.ofOpened(detail);
@@ -97,15 +96,15 @@ final class KerberosSession implements SaslSession {
         return Optional.empty();
     }
 
-    private SaslStep accept(byte[] token, KerberosKey key) throws PrivilegedActionException, SaslException {
+    private SaslStep accept(byte[] token, KerberosKey key) throws SaslException {
         // Without a host's name, the server accepts the key for any host.
-        PrivilegedExceptionAction<SaslServer> create = () -> Sasl.createSaslServer(
+        Callable<SaslServer> create = () -> Sasl.createSaslServer(
                 KerberosConfig.GSSAPI,
                 acceptor.config().service(),
                 null,
                 Map.of(Sasl.QOP, "auth"),
                 KerberosSession::ignoreAuthorizationId);
-        SaslServer created = Subject.doAs(new Subject(true, Set.of(), Set.of(), Set.of(key)), create);
+        SaslServer created = Subject.callAs(new Subject(true, Set.of(), Set.of(), Set.of(key)), create);
         byte[] reply = created.evaluateResponse(token);
         server = created;
         return new SaslStep.Challenge(reply);

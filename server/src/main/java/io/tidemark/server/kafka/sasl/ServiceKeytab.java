@@ -108,7 +108,7 @@ public final class ServiceKeytab implements HealthCheck {
                     .map(key -> key.getPrincipal().getRealm())
                     .distinct()
                     .toList();
-            return realms.size() == 1 ? realms.get(0) : "";
+            return realms.size() == 1 ? realms.getFirst() : "";
         }
     }
 

@@ -100,7 +100,7 @@ final class TxnSteps {
         TopicState state = api.metadata()
                 .lookUp(caller, new TopicSelection.ByName(List.of(topic)))
                 .topics()
-                .get(0)
+                .getFirst()
                 .state();
         return index -> state != null && state.partitions().containsKey(index)
                 ? KafkaError.OPERATION_NOT_ATTEMPTED

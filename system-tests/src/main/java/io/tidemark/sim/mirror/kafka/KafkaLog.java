@@ -182,10 +182,10 @@ final class KafkaLog {
                     && stored.nextOffset() <= highWatermark
                     && (bytes < maxBytes || bytes == 0)) {
                 found.add(stored.bytes());
-                bytes += found.get(found.size() - 1).remaining();
+                bytes += found.getLast().remaining();
             }
         }
-        int leastBytes = atLeastOne && bytes > 0 ? found.get(0).remaining() : 0;
+        int leastBytes = atLeastOne && bytes > 0 ? found.getFirst().remaining() : 0;
         ByteBuffer all = ByteBuffer.allocate(bytes);
         found.forEach(all::put);
         return all.flip().limit(Math.min(bytes, Math.max(leastBytes, maxBytes)));

@@ -277,7 +277,7 @@ public final class KafkaModel implements Source, Writable {
     }
 
     private Runnable begin(MirrorFault.Trouble trouble, KafkaTopic struck) {
-        KafkaBroker leader = brokers.get(struck.logs().get(0).leader() - 1);
+        KafkaBroker leader = brokers.get(struck.logs().getFirst().leader() - 1);
         if (trouble == MirrorFault.Trouble.DOWN) {
             return network.cut();
         }
@@ -319,7 +319,7 @@ public final class KafkaModel implements Source, Writable {
     }
 
     private Runnable change(MirrorFault.Trouble trouble, KafkaTopic struck) {
-        KafkaLog log = struck.logs().get(0);
+        KafkaLog log = struck.logs().getFirst();
         switch (trouble) {
             case ELECT -> elect(0, false);
             case ELECT_UNCLEAN -> elect(0, true);
@@ -340,15 +340,15 @@ public final class KafkaModel implements Source, Writable {
     /** Deletes the first partition's records below the offset, which is not above its high watermark. */
     public void trim(long offset) {
         world.note(() -> "partition 0 starts at " + offset);
-        logs().get(0).trim(offset);
-        histories.get(0).trimmed(offset);
+        logs().getFirst().trim(offset);
+        histories.getFirst().trimmed(offset);
     }
 
     /** The first partition's leader loses its records from that offset on, and leads again. No waiting fetch is woken. */
     public void reelect(long end) {
-        KafkaLog log = logs().get(0);
+        KafkaLog log = logs().getFirst();
         log.elect(log.leader(), end, end);
-        histories.get(0).truncated(end);
+        histories.getFirst().truncated(end);
     }
 
     /**
@@ -366,15 +366,15 @@ public final class KafkaModel implements Source, Writable {
 
     /** The first partition's leader goes on in that later epoch. */
     public void beginEpoch(int epoch) {
-        logs().get(0).lead(logs().get(0).leader(), epoch);
+        logs().getFirst().lead(logs().getFirst().leader(), epoch);
         changed();
     }
 
     /** The topic is created anew. Its first partition has the leader, the epoch and the next offset of the old one. */
     public void recreateAlike() {
-        KafkaLog old = logs().get(0);
+        KafkaLog old = logs().getFirst();
         strike(MirrorFault.Trouble.RECREATE).run();
-        logs().get(0).lead(old.leader(), old.epoch());
+        logs().getFirst().lead(old.leader(), old.epoch());
         skipped = old.endOffset();
     }
 
@@ -425,9 +425,7 @@ public final class KafkaModel implements Source, Writable {
         KafkaLog log = logs().get(partition);
         SourceHistory history = histories.get(partition);
         List<Long> ends = log.boundaries(isUnclean ? 0 : history.endOffset(), log.endOffset());
-        long end = ends.isEmpty()
-                ? log.endOffset()
-                : ends.get(Math.max(random.nextInt(ends.size()), random.nextInt(ends.size())));
+        long end = ends.isEmpty() ? log.endOffset() : ends.get(lateIndex(ends.size()));
         List<Long> marks = log.boundaries(0, Math.min(end, log.highWatermark()));
         log.elect(anyMember(), end, marks.get(Math.max(0, marks.size() - 1 - random.nextInt(2))));
 
@@ -435,6 +433,12 @@ public final class KafkaModel implements Source, Writable {
         world.note(() -> "broker " + log.leader() + " leads partition " + partition + " in epoch " + log.epoch()
                 + " from offset " + end);
         respond(each -> each.log.equals(log), Outcome.UNKNOWN);
+    }
+
+    /** The greater of two draws. */
+    private int lateIndex(int size) {
+        int first = random.nextInt(size);
+        return Math.max(first, random.nextInt(size));
     }
 
     @Override
@@ -452,10 +456,10 @@ public final class KafkaModel implements Source, Writable {
     }
 
     private static BatchMark mark(Stored stored) {
-        return LogContents.marks(stored.bytes()).get(0);
+        return LogContents.marks(stored.bytes()).getFirst();
     }
 
     private void after(int delayMs, Runnable task) {
-        var unused = world.scheduler().schedule(Duration.ofMillis(delayMs), task);
+        var _ = world.scheduler().schedule(Duration.ofMillis(delayMs), task);
     }
 }
