@@ -82,10 +82,10 @@ install_tools() {
 
 # download_maven DIRECTORY: with the older Maven, so that the user's mirrors and proxies apply.
 download_maven() (
-  mkdir -p "$cache" && work=$(mktemp -d "$1.XXXXXX") || exit
-  trap 'rm -rf "$work"' EXIT
+  mkdir -p "$cache" && unpacked=$(mktemp -d "$1.XXXXXX") || exit
+  trap 'rm -rf "$unpacked"' EXIT
   archive=apache-maven-$maven_version-bin.tar.gz
-  cd "$work" && mvn -B -ntp org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory=. \
+  cd "$unpacked" && mvn -B -ntp org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory=. \
     "-Dartifact=org.apache.maven:apache-maven:$maven_version:tar.gz:bin" 9<&- &&
     sha256sum --check <<<"$maven_sha256  $archive" && tar -xzf "$archive" || exit
   # Another clone may have finished the same download meanwhile.

@@ -99,7 +99,8 @@ final class PasswordOptions {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // With some providers there is a console without a terminal, so both are checked.
+    @SuppressWarnings(
+            "SystemConsoleNull") // With some providers there is a console without a terminal, so both are checked.
     private static String prompt() {
         Console console = System.console();
         if (console == null || !Terminals.current().input()) {

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -472,10 +473,12 @@ final class ConsumerFetchTest {
         List<ConsumerFetch.Entry> entries = new ArrayList<>(List.of(entry(P0, 0, 1_000)));
         entries.addAll(Collections.nCopies(1_000, entry(P1, 0, 1_000)));
         ConsumerFetch.Request request = new ConsumerFetch.Request(500, 1, 1_000, entries, true);
-        broker.fetchHandler().fetch(request, answers::add);
+        // One callback for both, since the JVM allocates some 30 KB to link each method reference.
+        Consumer<List<ConsumerFetch.Result>> answer = answers::add;
+        broker.fetchHandler().fetch(request, answer);
 
         long before = threads.getCurrentThreadAllocatedBytes();
-        broker.fetchHandler().fetch(request, answers::add);
+        broker.fetchHandler().fetch(request, answer);
 
         assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 1_000).isLessThan(200);
         assertThat(answers).hasSize(2);
