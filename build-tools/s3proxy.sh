@@ -2,7 +2,7 @@
 # Sourced after build-tools/kafka-clients.sh: provides S3Proxy, the S3 server of the tests of tiered storage.
 
 : "${root:?}" "${cache:?}"
-readonly s3proxy_version=4.4.0
+readonly s3proxy_version=4.1.0
 readonly s3proxy_jar=$cache/s3proxy-$s3proxy_version/s3proxy-$s3proxy_version-jar-with-dependencies.jar
 
 # Exports TIDEMARK_S3PROXY, the path of the jar, unless that names a file already. Fails if it could not be provided.
