@@ -180,6 +180,11 @@
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
           </exclusion>
+          <!-- Only for addresses in DNS SRV records, which ZkSettings refuses. -->
+          <exclusion>
+            <groupId>dnsjava</groupId>
+            <artifactId>dnsjava</artifactId>
+          </exclusion>
           <!-- 15 MB of native TLS for six platforms; the JDK's own TLS serves. -->
           <exclusion>
             <groupId>io.netty</groupId>

@@ -9,6 +9,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import org.apache.zookeeper.server.DatadirCleanupManager;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZKDatabase;
@@ -22,7 +23,7 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
  * <p>Loading ZooKeeper's server sets the JVM's default uncaught-exception handler; a test that cares restores it.
  */
 public final class EmbeddedZooKeeper implements AutoCloseable {
-    private static final int PURGE_INTERVAL_HOURS = 1;
+    private static final int PURGE_INTERVAL_MS = 3_600_000;
     private static final int DEFAULT_BACKLOG = -1;
 
     private final FileChannel lockFile;
@@ -68,7 +69,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         File dir = config.dataDir().toFile();
         FileTxnSnapLog files = new FileTxnSnapLog(dir, dir);
         NIOServerCnxnFactory connections = new NIOServerCnxnFactory();
-        DatadirCleanupManager purge = new DatadirCleanupManager(dir, dir, config.snapshotsKept(), PURGE_INTERVAL_HOURS);
+        DatadirCleanupManager purge = new DatadirCleanupManager(dir, dir, config.snapshotsKept(), PURGE_INTERVAL_MS);
         Server server = new Server(config, files, onFailure);
         EmbeddedZooKeeper embedded = new EmbeddedZooKeeper(lock, files, connections, purge, server);
         try {
@@ -89,6 +90,11 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     /** The port that it listens on. */
     public int port() {
         return connections.getLocalPort();
+    }
+
+    /** How often old snapshots are purged. */
+    Duration purgeInterval() {
+        return Duration.ofMillis(purge.getPurgeIntervalInMs());
     }
 
     /** Ends a client's session as if its timeout had passed: its ephemeral nodes go, it will hear of it. */

@@ -43,7 +43,8 @@ public record ZkSettings(
         if (sessionTimeout.toMillis() <= 0 || sessionTimeout.toMillis() > Integer.MAX_VALUE) {
             throw new IllegalArgumentException("the session timeout must be positive, not " + sessionTimeout);
         }
-        if (connect.isBlank() || connect.startsWith("/")) {
+        // ZooKeeper's parser accepts dns-srv://NAME, but the members and the chroot are taken from the text here.
+        if (connect.isBlank() || connect.startsWith("/") || connect.contains("://")) {
             throw new IllegalArgumentException("expected host:port[,host:port][/chroot], not \"" + connect + "\"");
         }
         if (chrootOf(connect).getBytes(StandardCharsets.UTF_8).length > MAX_CHROOT_BYTES) {

@@ -45,6 +45,14 @@ final class EmbeddedZooKeeperIT {
         }
     }
 
+    /** ZooKeeper takes a plain number, which was hours until 3.9 and is milliseconds from 3.10 on. */
+    @Test
+    void shouldPurgeOnceAnHour() throws Exception {
+        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(dir, 0), () -> {})) {
+            assertThat(server.purgeInterval()).isEqualTo(Duration.ofHours(1));
+        }
+    }
+
     @Test
     void shouldReleaseItsDirectoryWhenThePortIsTaken() throws Exception {
         try (EmbeddedZooKeeper first =

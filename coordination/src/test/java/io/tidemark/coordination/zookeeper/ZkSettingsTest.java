@@ -19,7 +19,7 @@ final class ZkSettingsTest {
 
     @Test
     void shouldQuoteWhatIsWrong() {
-        for (String bad : new String[] {"", "/x", "a:1/x//y", "a:1/x/"}) {
+        for (String bad : new String[] {"dns-srv://zk.example.net/a", "", "/x", "a:1/x//y", "a:1/x/"}) {
             assertThatThrownBy(() -> ZkSettings.plain(bad, Duration.ofSeconds(6)))
                     .as(bad)
                     .isInstanceOf(IllegalArgumentException.class)
