@@ -185,11 +185,6 @@
             <groupId>dnsjava</groupId>
             <artifactId>dnsjava</artifactId>
           </exclusion>
-          <!-- 15 MB of native TLS for six platforms; the JDK's own TLS serves. -->
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
-          </exclusion>
         </exclusions>
       </dependency>
       <dependency>

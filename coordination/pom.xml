@@ -53,6 +53,18 @@
       <artifactId>zookeeper-jute</artifactId>
     </dependency>
     <dependency>
+      <!-- For TLS. ZooKeeper names this and the next as optional. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
       <scope>runtime</scope>

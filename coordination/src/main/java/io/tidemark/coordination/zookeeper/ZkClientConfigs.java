@@ -8,7 +8,7 @@ public final class ZkClientConfigs {
     private ZkClientConfigs() {}
 
     /**
-     * SASL is off unless a system property asks for it: to name the server's principal the client makes a reverse look-up
+     * SASL is off unless a system property asks for it: to name the server's principal the client can make a reverse look-up
      * before each connection, and a slow name server then costs the session.
      */
     public static ZKClientConfig of(ZkSettings settings) {

@@ -27,6 +27,8 @@ final class ZkClientConfigsIT {
     }
 
     private static String connected(ZkSettings settings, ZKClientConfig config) throws Exception {
+        // ZooKeeper looks up an IP address only if this allows it.
+        config.setProperty(ZKClientConfig.ZK_SASL_CLIENT_ALLOW_REVERSE_DNS, "true");
         try (ZooKeeper client = new ZooKeeper(settings.connect(), 30_000, event -> {}, config)) {
             await().atMost(settings.sessionTimeout())
                     .until(() -> client.getState().isConnected());
