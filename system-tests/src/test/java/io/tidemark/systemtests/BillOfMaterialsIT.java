@@ -89,7 +89,7 @@ final class BillOfMaterialsIT {
                 .filter(jar -> jar.startsWith(home.resolve("lib/cli")))
                 .toList();
 
-        assertThat(jarsWith("(org/apache/avro|com/(fasterxml|squareup|networknt|ethlo)|okio|kotlin)/.*"))
+        assertThat(jarsWith("(org/apache/avro|com/(fasterxml|squareup|networknt|ethlo)|okio|kotlin|tools/jackson)/.*"))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(ofTheCommandLine);
     }

@@ -130,7 +130,7 @@ final class RealHostsIT {
         }
     }
 
-    /** Without the launcher, which would find another directory. */
+    /** Without the launcher, which would find another directory. snappy and lz4 fall back to Java code; zstd has none. */
     @Test
     void shouldRefuseToStartWithoutACodec() throws Exception {
         Process broker = start(
@@ -146,7 +146,7 @@ final class RealHostsIT {
 
         assertThat(exitStatus(broker)).isEqualTo(78);
         assertThat(Files.readString(directory.resolve("broker.out")))
-                .contains("tidemark-server: cannot load the native library of snappy", "hosts/impossible", "noexec");
+                .contains("tidemark-server: cannot load the native library of zstd", "hosts/impossible", "noexec");
     }
 
     private Path config(String zooKeeperPort, int port) throws IOException {

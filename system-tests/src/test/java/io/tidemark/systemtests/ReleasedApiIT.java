@@ -8,6 +8,7 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.filter.JavadocLikePackageFilter;
 import japicmp.model.AccessModifier;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -186,6 +187,9 @@ final class ReleasedApiIT {
         Set<String> exempt = InternalPackages.of(release.sources(), release.libraries());
         return visible.stream()
                 .filter(type -> !exempt.contains(packageOf(type)))
+                // No program uses a class that the release lacks, yet japicmp faults a new SortedMap for its inherited
+                // reversed().
+                .filter(type -> type.getChangeStatus() != JApiChangeStatus.NEW)
                 // A type in an interface is public even where the outermost class is not, and no program can name it.
                 .filter(type -> names.contains(type.getFullyQualifiedName().split("\\$", -1)[0]))
                 .filter(type -> !type.isBinaryCompatible() || !type.isSourceCompatible())
