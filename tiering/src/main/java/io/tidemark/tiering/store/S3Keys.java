@@ -4,15 +4,12 @@ import io.tidemark.core.config.RemoteConfig;
 import io.tidemark.core.config.internal.S3Options;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
-import io.tidemark.tiering.store.StoreException.Kind;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
 import software.amazon.awssdk.http.SdkHttpClient;
 
 /** The credentials of a store's requests, from the one source that is configured. None is asked before a request. Thread-safe. */
@@ -29,35 +26,12 @@ final class S3Keys implements AwsCredentialsProvider {
         if (config.credentialsFile().isPresent()) {
             return new S3Keys(new CredentialsFile(config.credentialsFile().get(), clock)::current);
         }
-        if (config.options().role() instanceof S3Options.WebIdentity identity) {
-            return new S3Keys(new RenewedKeys(new StsIssuer(identity, config.region(), http, deadlines, clock), clock));
-        }
-        if (config.options().role() instanceof S3Options.ContainerRole) {
-            return ofRole(
-                    "the container's role",
-                    ContainerCredentialsProvider.builder().build());
-        }
-        return ofRole(
-                "the instance's role",
-                InstanceProfileCredentialsProvider.builder()
-                        .profileFile(S3Clients.NO_PROFILES)
-                        .build());
-    }
-
-    /** @param role keeps its credentials, and renews them on the caller's thread before they expire */
-    private static S3Keys ofRole(String name, AwsCredentialsProvider role) {
-        return new S3Keys(() -> {
-            AwsCredentials keys;
-            try {
-                keys = role.resolveCredentials();
-            } catch (RuntimeException e) {
-                throw new StoreException(Kind.DENIED, name + " gives no credentials: " + S3Failures.ofRole(e));
-            }
-            return new S3Credentials(
-                    keys.accessKeyId(),
-                    keys.secretAccessKey(),
-                    keys instanceof AwsSessionCredentials session ? session.sessionToken() : "");
-        });
+        RenewedKeys.Issuer issuer = switch (config.options().role()) {
+            case S3Options.WebIdentity identity -> new StsIssuer(identity, config.region(), http, deadlines, clock);
+            case S3Options.ContainerRole _ -> RoleIssuer.ofContainer(clock);
+            default -> RoleIssuer.ofInstance(clock);
+        };
+        return new S3Keys(new RenewedKeys(issuer, clock));
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.tidemark.tiering.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,10 +102,44 @@ final class S3RolesTest {
         assertThat(issuer.requests.remove()).contains("Authorization: first");
 
         Files.writeString(token, "second");
+        clock.advance(RenewedKeys.PAUSE_AFTER_FAILURE);
         issueToContainer("POD", FAR_AHEAD);
 
         assertThat(requestOfADelete(store)).contains("Credential=POD/");
         assertThat(issuer.requests.remove()).startsWith("GET /v1/credentials ").contains("Authorization: second");
+    }
+
+    @Test
+    void shouldSayWhyExpiredCredentialsAreNotRenewedAndTakeNewOnesSoonAfter() throws IOException {
+        properties.set("aws.containerCredentialsPath", "/task");
+        ObjectStore store = open(Optional.empty(), new S3Options.ContainerRole());
+        issueToContainer(
+                "OLD", Instant.ofEpochMilli(clock.wallMs()).plusSeconds(600).toString());
+        assertThat(requestOfADelete(store)).contains("Credential=OLD/");
+
+        clock.advance(Duration.ofSeconds(600));
+        issuer.respond(200, "{\"SecretAccessKey\":sesame");
+        assertThat(fails(Kind.DENIED, store.delete("a")))
+                .startsWith("the container's role gives no credentials")
+                .doesNotContain("sesame");
+
+        clock.advance(RenewedKeys.PAUSE_AFTER_FAILURE);
+        issueToContainer("NEW", FAR_AHEAD);
+        assertThat(requestOfADelete(store)).contains("Credential=NEW/");
+    }
+
+    @Test
+    void shouldUseAndRenewTheRoleOfAnInstance() throws IOException {
+        ObjectStore store = open(Optional.empty(), S3Options.DEFAULTS.role());
+        for (String id : new String[] {"FIRST", "SECOND"}) {
+            issuer.respond(200, "session");
+            issuer.respond(200, "broker-role");
+            issueToContainer(id, FAR_AHEAD);
+
+            assertThat(requestOfADelete(store)).contains("Credential=" + id + "/", "sesame-token");
+            assertThat(issuer.requests).last().asString().contains("/security-credentials/broker-role ");
+            clock.advance(Duration.ofHours(12));
+        }
     }
 
     @Test
