@@ -65,7 +65,9 @@ record KeySet(List<JWK> keys, long fetch, String problem) {
     private static Optional<JWK> signingKey(Map<String, Object> entry) {
         try {
             JWK key = JWK.parse(entry);
-            boolean isStrong = key instanceof ECKey || (key instanceof RSAKey && key.size() >= MIN_RSA_BITS);
+            // The library parses keys on curves with which it cannot verify.
+            boolean isStrong = (key instanceof ECKey ec && ECKey.SUPPORTED_CURVES.contains(ec.getCurve()))
+                    || (key instanceof RSAKey && key.size() >= MIN_RSA_BITS);
             boolean signs = key.getKeyUse() == null || key.getKeyUse().equals(KeyUse.SIGNATURE);
             return isStrong && signs ? Optional.of(key.toPublicJWK()) : Optional.empty();
         } catch (ParseException | RuntimeException e) {

@@ -241,6 +241,7 @@ final class TokenVerifierTest {
     void shouldSkipTheKeysThatItCannotUse() throws Exception {
         String others = "{\"kty\":\"oct\",\"k\":\"c2VjcmV0\"},{\"kty\":\"RSA\"},{\"kty\":\"new\"},"
                 + "{\"kty\":\"RSA\",\"n\":\"AQABAQAB\",\"e\":\"AQAB\"},"
+                + "{\"kty\":\"EC\",\"crv\":\"BP-256\",\"x\":\"AQAB\",\"y\":\"AQAB\"},"
                 + NEXT.json().replace("{", "{\"use\":\"enc\",");
 
         assertThat(KeySet.parse("{\"keys\":[" + others + "," + RSA.json() + "]}"))
