@@ -29,7 +29,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Test
     void shouldLoadTheSdkOnlyForS3() {
         check(noClasses()
-                .that(not(named("S3Store", "S3Clients", "S3Http", "S3Keys", "S3Failures", "StsIssuer")))
+                .that(not(named("S3Store", "S3Clients", "S3Http", "S3Keys", "S3Failures", "StsIssuer", "RoleIssuer")))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("software.amazon..", "org.apache.hc..")
