@@ -21,6 +21,10 @@ import java.util.List;
 public final class CommandLine {
     private static final int CHECK_FAILED = 2;
 
+    /** The first release's launcher lacks these, so Java 25 would print warnings (docs/UPGRADING.md). */
+    private static final String ACCESS_FLAGS =
+            "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
+
     private final Path command;
     private final Path scratch;
     private final boolean inThisJvm;
@@ -53,7 +57,13 @@ public final class CommandLine {
     public ProcessBuilder process(String... arguments) {
         List<String> line = new ArrayList<>(List.of(command.toString()));
         line.addAll(List.of(arguments));
-        return new ProcessBuilder(line);
+        ProcessBuilder builder = new ProcessBuilder(line);
+        if (!Files.exists(command.resolveSibling("../libexec/jvm-flags.sh"))) {
+            builder.environment().merge("TIDEMARK_OPTS", ACCESS_FLAGS, (given, added) -> given + " " + added);
+            // Java complains of an archive that was made without the flags.
+            builder.environment().put("TIDEMARK_ARCHIVE", "off");
+        }
+        return builder;
     }
 
     Path executable() {

@@ -210,7 +210,7 @@ final class RollingUpgradeIT {
             assertThat(producer.process().waitFor())
                     .as(Files.readString(producer.err()))
                     .isZero();
-            assertThat(producer.err()).isEmptyFile();
+            assertThat(producer.err()).content().isEmpty();
         }
         awaitRecords(producers.size() * sentByEach);
         for (Client consumer : consumers) {
