@@ -113,7 +113,8 @@ launch_cli() {
 
 # launch_cli_main MAIN_CLASS JVM_FLAGS... -- ARGUMENTS...
 # After find_java. A property tells which streams are terminals, for Java does not know. The JVM's own warnings would go to
-# standard output, where data is: they are off, among them that an archive is stale or of another JVM, which is ignored.
+# standard output, where data is, so they are off. So are its errors about an archive that is stale or was made with other
+# flags, since the command runs all the same.
 launch_cli_main() {
   local main=$1 terminals='' fd
   shift
@@ -121,7 +122,7 @@ launch_cli_main() {
     if [ -t "$fd" ]; then terminals+=$fd; fi
   done
   use_utf8_locale
-  launch -Xmx512m "$main" -XX:+UseSerialGC -XX:-UsePerfData -Xshare:auto -Xlog:disable -Xlog:all=error:stderr \
+  launch -Xmx512m "$main" -XX:+UseSerialGC -XX:-UsePerfData -Xshare:auto -Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr' \
     -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false \
     -Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider -Dslf4j.internal.verbosity=WARN \
     -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dorg.slf4j.simpleLogger.log.io.tidemark=warn \
