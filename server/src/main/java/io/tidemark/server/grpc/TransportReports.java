@@ -2,6 +2,8 @@ package io.tidemark.server.grpc;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -27,8 +29,14 @@ final class TransportReports {
     /** Lets through what somebody should look at. Idempotent. */
     static void keepToNews() {
         TRANSPORT.setFilter(report -> isFirstOfItsSecond(report) && isNews(report));
-        STREAMS.setFilter(TransportReports::isFirstOfItsSecond);
+        STREAMS.setFilter(report -> !isAboutClosedStream(report) && isFirstOfItsSecond(report));
         CONNECTIONS.setFilter(TransportReports::isFirstOfItsSecond);
+    }
+
+    /** A client that closes its connection while a response is on its way has done nothing wrong. */
+    private static boolean isAboutClosedStream(LogRecord report) {
+        return report.getThrown() instanceof Http2Exception.StreamException failure
+                && failure.error() == Http2Error.STREAM_CLOSED;
     }
 
     private static boolean isFirstOfItsSecond(LogRecord report) {
