@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.server.boot.Platform;
 import io.tidemark.server.plain.OneBroker;
 import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures what ten times the usual size costs the threads of the clients' listener. Only allocation is asserted, because processor
- * time varies with the machine. It prints the figures.
+ * time varies with the machine. So does the one copy of a batch that waits for a slow disk, which is left out. It prints the figures.
  */
 @Tag("slow")
 @Timeout(300)
@@ -39,6 +40,7 @@ final class ScalingIT {
     private static final int ROUNDS = 3;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private final QueuedBatches disk = new QueuedBatches();
     private OneBroker broker;
     private Victim client;
     private int topics;
@@ -51,7 +53,7 @@ final class ScalingIT {
 
     @Test
     void shouldAllocateInProportion(@TempDir Path directory) throws Exception {
-        try (OneBroker started = new OneBroker(directory);
+        try (OneBroker started = new OneBroker(directory, Map.of(), Platform.over(disk));
                 Victim victim = new Victim(started.channel())) {
             broker = started;
             client = victim;
@@ -155,7 +157,7 @@ final class ScalingIT {
                 .mapToLong(Thread::getId)
                 .toArray();
         return new Cost(
-                Arrays.stream(threads.getThreadAllocatedBytes(ids)).sum(),
+                Arrays.stream(threads.getThreadAllocatedBytes(ids)).sum() - disk.bytes(),
                 Arrays.stream(threads.getThreadCpuTime(ids)).sum());
     }
 }

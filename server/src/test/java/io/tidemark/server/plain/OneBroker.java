@@ -9,6 +9,7 @@ import io.tidemark.coordination.zookeeper.EmbeddedZooKeeperConfig;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.server.boot.Broker;
+import io.tidemark.server.boot.Platform;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.ErrorCode;
@@ -35,6 +36,10 @@ public final class OneBroker implements AutoCloseable {
 
     /** @param more settings of the broker */
     OneBroker(Path directory, Map<String, String> more) throws Exception {
+        this(directory, more, Platform.system());
+    }
+
+    public OneBroker(Path directory, Map<String, String> more, Platform platform) throws Exception {
         zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zk"), 0), () -> {});
         Map<String, String> settings = new TreeMap<>(more);
         settings.put("broker.id", "1");
@@ -46,7 +51,7 @@ public final class OneBroker implements AutoCloseable {
         settings.put("controlled.shutdown.enable", "false");
         ConfigOutcome<BrokerConfig> parsed = BrokerConfig.parse(settings);
         assertThat(parsed).isInstanceOf(ConfigOutcome.Valid.class);
-        broker = Broker.start(((ConfigOutcome.Valid<BrokerConfig>) parsed).config(), status -> {
+        broker = Broker.start(((ConfigOutcome.Valid<BrokerConfig>) parsed).config(), platform, status -> {
             throw new AssertionError("the broker halts with status " + status);
         });
         channel = NettyChannelBuilder.forAddress("127.0.0.1", broker.clientPort())
