@@ -89,6 +89,8 @@ final class SoakCluster implements AutoCloseable {
     Metadata start() {
         local.start();
         var autopilot = new TreeMap<>(Map.of("autopilot.mode", "on", "autopilot.settle.ms", "60000"));
+        // A histogram can stop a broker for seconds, and a new controller's classes and meters would look like a leak.
+        autopilot.put("broker.silence.timeout.ms", "5000");
         try (var admin = Tidemark.builder().bootstrap(local.bootstrap()).admin()) {
             var change = new ConfigChange(BrokerPolicy.CLUSTER, autopilot, new TreeSet<>());
             admin.alterBrokerConfigs(change, Wire.Effect.APPLIED).join();
