@@ -1,5 +1,6 @@
 package io.tidemark.chaos.cluster;
 
+import io.tidemark.chaos.machine.Shell;
 import io.tidemark.model.StorageFormat;
 import java.io.File;
 import java.io.IOException;
@@ -9,10 +10,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** An unpacked distribution, whose jars the processes of a run use. */
 public record Distribution(Path home) {
@@ -51,10 +49,12 @@ public record Distribution(Path home) {
         }
     }
 
-    /** The options that give a JVM its jars and then {@code more}. The class-data archive fits only if the jars come first. */
+    /**
+     * The options that give a JVM its jars and then {@code more}, with the servers' class-data archive if there is one. The archive fits
+     * only if the jars come first.
+     */
     public List<String> classPathOptions(String more) {
-        List<String> options = new ArrayList<>();
-        archive().ifPresent(archive -> options.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off")));
+        List<String> options = new ArrayList<>(archiveOptions());
         options.addAll(List.of("-cp", home.resolve("lib/*") + File.pathSeparator + more));
         return options;
     }
@@ -72,9 +72,24 @@ public record Distribution(Path home) {
         }
     }
 
-    /** The newest one of the servers. A JVM ignores one that does not fit. */
-    private Optional<File> archive() {
-        File[] found = home.resolve("lib").toFile().listFiles((lib, name) -> name.matches("server-\\d+\\.jsa"));
-        return Stream.ofNullable(found).flatMap(Stream::of).max(Comparator.comparingLong(File::lastModified));
+    /**
+     * Asks the distribution's launcher, which knows the archive for these jars and this Java, and the access flags without which a JVM
+     * refuses it.
+     */
+    private List<String> archiveOptions() {
+        // Format 1's launcher has no archive for servers, and those of formats 2 and 3 set the access flags in a
+        // function.
+        String script = """
+                . "$0/libexec/launch.sh"
+                if declare -F find_server_archive >/dev/null; then find_java; find_server_archive; fi
+                if declare -F find_access_flags >/dev/null; then find_access_flags %d; fi
+                for flag in "${access_flags[@]}" "${archive_flags[@]}"; do echo "$flag"; done
+                """.formatted(Runtime.version().feature());
+        return Shell.run("JAVA_HOME=%s bash -c '%s' %s"
+                        .formatted(Shell.quote(Path.of(System.getProperty("java.home"))), script, Shell.quote(home)))
+                .lines()
+                // The rest are warnings, such as of a damaged archive.
+                .filter(line -> line.startsWith("-"))
+                .toList();
     }
 }
