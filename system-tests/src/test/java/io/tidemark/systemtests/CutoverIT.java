@@ -127,6 +127,7 @@ final class CutoverIT {
         try (Producer open = transaction("split")) {
             TieredCluster.send(open, events, "split", 2);
             awaitCopied(events, 22);
+            awaitSourceEnd("recover", 22);
             JsonObject failedOver = partition(json(west, "mirror failover recover --yes"));
             assertThat(failedOver.get("switchOffset").getAsLong()).isEqualTo(22);
             assertThat(failedOver.get("behindOffsets").getAsLong()).isZero();
@@ -327,6 +328,17 @@ final class CutoverIT {
                                 == end,
                         PATIENCE))
                 .as("%s is copied up to %d", partition, end)
+                .isTrue();
+    }
+
+    /** A leader renews a mirror's status only at intervals, so it can be older than the log. */
+    private static void awaitSourceEnd(String link, long end) {
+        assertThat(Pause.until(
+                        () -> west.execute("mirror status " + link + " -o json")
+                                .out()
+                                .contains("\"sourceEndOffset\":" + end + ","),
+                        PATIENCE))
+                .as("the status of %s has the source's end, %d", link, end)
                 .isTrue();
     }
 
