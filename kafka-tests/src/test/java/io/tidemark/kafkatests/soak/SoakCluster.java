@@ -52,6 +52,8 @@ final class SoakCluster implements AutoCloseable {
     SoakCluster(Path directory) throws IOException {
         Map<String, String> settings = new TreeMap<>();
         SETTINGS.lines().map(line -> line.split("=")).forEach(pair -> settings.put(pair[0], pair[1]));
+        // A histogram can stop a broker for seconds, and steps of the load would fail while it has no session.
+        settings.put("zookeeper.session.timeout.ms", "30000");
         int port = FreePorts.of(new SystemRandomness()).find(1).get(0);
         zooKeeperAddress = new Endpoint("127.0.0.1", port);
         var plan = new LocalCluster.Plan(3, "512m", settings, zooKeeperAddress.toString());
