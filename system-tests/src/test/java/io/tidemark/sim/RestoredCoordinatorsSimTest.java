@@ -18,6 +18,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.model.TxnState;
 import io.tidemark.replication.ReplicaManager;
+import io.tidemark.replication.deletion.DeleteRecords;
 import io.tidemark.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.Arrays;
@@ -187,6 +188,48 @@ final class RestoredCoordinatorsSimTest {
         cluster.await("no finding", () -> coordinators.findings().isEmpty(), PATIENCE);
     }
 
+    // Fails if: only a leader looks for hanging transactions
+    @Test
+    void shouldReportATransactionThatOnlyFollowersKnow() {
+        startAndBackUp();
+        coordinators.begin(PARTITION);
+        int copied = cluster.leader().orElseThrow();
+        for (int i = 0; i < 100; i++) {
+            cluster.produce(copied, "record " + i);
+            cluster.run(Duration.ofMillis(20));
+        }
+        DeleteRecords.Request trim = new DeleteRecords.Request(PARTITION, 90, 1_000);
+        coordinators.call(DeleteRecords.Result.class, (broker, reply) -> {
+            var _ = broker.replication().deletions().delete(trim, reply::accept);
+        });
+        cluster.wipe(copied);
+        start(copied);
+        cluster.await("the copy is complete", cluster::allCaughtUp, PATIENCE);
+        lead(copied);
+        // Until five minutes after a client's search, brokers would create the deleted topic again.
+        cluster.run(Duration.ofMinutes(5));
+        assertThat(adviceForRecords()).isEmpty();
+
+        delete(TRANSACTIONS);
+        cluster.run(Duration.ofSeconds(20));
+
+        List<Integer> followers =
+                cluster.brokerIds().stream().filter(id -> id != copied).toList();
+        assertThat(adviceForRecords())
+                .containsExactlyElementsOf(followers.stream()
+                        .map(id -> "tidemark partition transfer-leader sim/0 " + id
+                                + " && tidemark txn abort --partition sim/0 --first-offset 0")
+                        .toList());
+        lead(followers.getFirst());
+        cluster.run(Duration.ofSeconds(20));
+        assertThat(adviceForRecords()).containsExactly("tidemark txn abort --partition sim/0 --first-offset 0");
+        coordinators
+                .broker(followers.getFirst())
+                .transactions()
+                .abortOpenAt(PARTITION, 0, error -> assertThat(error).isEqualTo(ErrorCode.NONE));
+        cluster.await("no finding", () -> adviceForRecords().isEmpty(), PATIENCE);
+    }
+
     @Test
     void shouldAdoptTheOldTopicWhenItsEmptyReplacementIsDeleted() {
         startAndBackUp();
@@ -215,6 +258,19 @@ final class RestoredCoordinatorsSimTest {
         assertThat(coordinators.fetch().offsets().get(PARTITION).offset()).isEqualTo(60);
         assertThat(coordinators.broker(1).missingTopics().hasStrays(OFFSETS)).isFalse();
         assertThat(coordinators.findings()).isEmpty();
+    }
+
+    private List<String> adviceForRecords() {
+        return coordinators.findings().stream()
+                .map(Finding::text)
+                .filter(text -> text.contains("holds back readers"))
+                .map(text -> text.substring(text.indexOf("tidemark ")))
+                .toList();
+    }
+
+    private void lead(int broker) {
+        cluster.transferLeader(broker);
+        cluster.await("broker " + broker + " leads", () -> cluster.leader().equals(Optional.of(broker)), PATIENCE);
     }
 
     private void commitInMissingTopic() {

@@ -13,7 +13,6 @@ import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
-import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.restore.MissingTopics;
 import io.tidemark.server.txn.Claims;
@@ -21,16 +20,23 @@ import io.tidemark.server.txn.ClosedPartitions;
 import io.tidemark.server.txn.HangingTransactions;
 import io.tidemark.server.txn.HangingTransactions.Candidate;
 import io.tidemark.server.txn.OpenWrite;
+import io.tidemark.server.txn.StableEnd;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Looks for {@link HangingTransactions} in the partitions and groups that this broker leads. Coordinators are asked only about what has not
- * moved since the last check. One check runs at a time, each step after the last; {@link #findings} and {@link #close} are thread-safe.
+ * Looks for {@link HangingTransactions} in this broker's replicas and groups. Other brokers are asked only about what has not moved since
+ * the last check. One check runs at a time, each step after the last; {@link #findings}, {@link #stableEnds} and {@link #close} are
+ * thread-safe.
  */
 final class HangingTransactionCheck {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -38,28 +44,32 @@ final class HangingTransactionCheck {
     /** Bounds a request. */
     private static final int MAX_CANDIDATES = 10_000;
 
+    private final int brokerId;
     private final MetadataCache metadata;
     private final Scheduler scheduler;
     private final Sources sources;
     private final HangingTransactions decider = new HangingTransactions();
     private Set<StableOffset> heldBack = new HashSet<>();
     private Set<Unstable> pending = new HashSet<>();
+    /** The replicas that have candidates in this check and do not lead. */
+    private Map<TopicPartition, PartitionView> followed = new HashMap<>();
+
     private volatile List<Finding> findings = List.of();
     private volatile boolean isClosed;
     private volatile Cancellable next;
 
-    record Sources(
-            ReplicationAssembly replication, ShardLoop groups, MissingTopics missing, Coordinators coordinators) {}
+    record Sources(ReplicationAssembly replication, ShardLoop groups, MissingTopics missing, Brokers brokers) {}
 
-    /** Asks the transaction coordinator of a broker, which may be this one. */
+    /** Asks a broker, which may be this one. */
     @FunctionalInterface
-    interface Coordinators {
+    interface Brokers {
         void claim(int brokerId, List<OpenWrite> writes, Consumer<Claims> callback);
     }
 
     private record StableOffset(TopicPartition partition, long offset) {}
 
     HangingTransactionCheck(BrokerContext context, Sources sources) {
+        this.brokerId = context.config().brokerId();
         this.metadata = context.metadata();
         this.scheduler = context.environment().scheduler();
         this.sources = sources;
@@ -68,6 +78,21 @@ final class HangingTransactionCheck {
 
     List<Finding> findings() {
         return findings;
+    }
+
+    /** For another broker's check. Takes no lock. */
+    List<StableEnd> stableEnds(List<OpenWrite> writes) {
+        return writes.stream()
+                .map(OpenWrite::partition)
+                .distinct()
+                .flatMap(name -> sources.replication().replicas().find(name).stream())
+                .flatMap(replica ->
+                        StableEnd.of(
+                                replica.partition(),
+                                replica.view(),
+                                replica.log().startOffset())
+                                .stream())
+                .toList();
     }
 
     void close() {
@@ -82,6 +107,9 @@ final class HangingTransactionCheck {
         List<Candidate> candidates = stalledRecords();
         sources.groups().unstableOffsets(offsets -> {
             candidates.addAll(stalledOffsets(offsets));
+            // Followers come last, since most of their candidates are their leaders' too.
+            candidates.sort(Comparator.comparing(
+                    each -> followed.containsKey(each.write().partition())));
             ask(candidates.stream().limit(MAX_CANDIDATES).toList());
         });
     }
@@ -89,10 +117,11 @@ final class HangingTransactionCheck {
     private List<Candidate> stalledRecords() {
         Set<StableOffset> before = heldBack;
         heldBack = new HashSet<>();
+        followed = new HashMap<>();
         List<Candidate> candidates = new ArrayList<>();
         for (Partition replica : sources.replication().replicas().partitions()) {
             PartitionView view = replica.view();
-            if (view.role() != PartitionView.Role.LEADER || view.lastStableOffset() >= view.highWatermark()) {
+            if (view.role() == PartitionView.Role.NONE || view.lastStableOffset() >= view.highWatermark()) {
                 continue;
             }
             TopicPartition name = replica.partition();
@@ -102,13 +131,22 @@ final class HangingTransactionCheck {
             StableOffset stable = new StableOffset(name, view.lastStableOffset());
             heldBack.add(stable);
             if (before.contains(stable)) {
-                sources.replication().markers().producers(name).producers().stream()
+                if (view.role() == PartitionView.Role.FOLLOWER) {
+                    followed.put(name, view);
+                }
+                sources.replication().markers().producers(name, true).producers().stream()
                         .filter(each -> each.openTxnFirstOffset() >= 0)
-                        .forEach(each -> candidates.add(Candidate.ofRecords(
-                                new OpenWrite(name, each.producer().id()), each.openTxnFirstOffset())));
+                        .forEach(each -> candidates.add(
+                                candidate(new OpenWrite(name, each.producer().id()), each.openTxnFirstOffset())));
             }
         }
         return candidates;
+    }
+
+    private Candidate candidate(OpenWrite write, long firstOffset) {
+        return followed.containsKey(write.partition())
+                ? Candidate.ofFollower(write, firstOffset, brokerId)
+                : Candidate.ofRecords(write, firstOffset);
     }
 
     private List<Candidate> stalledOffsets(List<Unstable> offsets) {
@@ -130,26 +168,30 @@ final class HangingTransactionCheck {
     }
 
     private void ask(List<Candidate> candidates) {
-        ClusterView view = metadata.view();
-        TopicState topic = view.topics().get(TopicNames.TRANSACTIONS);
-        if (topic == null || candidates.isEmpty()) {
-            // A transaction topic that is yet to be adopted may know them.
-            end(sources.missing().isUnused(TopicNames.TRANSACTIONS) ? candidates : List.of(), List.of(), 0);
+        TopicState topic = metadata.view().topics().get(TopicNames.TRANSACTIONS);
+        // A transaction topic that is yet to be adopted may know them.
+        if (candidates.isEmpty() || (topic == null && !sources.missing().isUnused(TopicNames.TRANSACTIONS))) {
+            end(List.of(), List.of(), 0);
             return;
         }
+        Collection<PartitionState> coordinated =
+                topic == null ? List.of() : topic.partitions().values();
         List<OpenWrite> writes =
                 candidates.stream().map(Candidate::write).distinct().toList();
         Gather.<Integer, Claims>all(
-                topic.partitions().values().stream()
-                        .map(PartitionState::leader)
+                Stream.concat(
+                                coordinated.stream().map(PartitionState::leader),
+                                followed.values().stream()
+                                        .map(PartitionView::leader)
+                                        .sorted())
                         .distinct()
                         .toList(),
-                (leader, callback) -> sources.coordinators().claim(leader, writes, callback),
-                responses -> end(candidates, responses, topic.partitions().size()));
+                (broker, callback) -> sources.brokers().claim(broker, writes, callback),
+                responses -> end(candidates, responses, coordinated.size()));
     }
 
     private void end(List<Candidate> candidates, List<Claims> responses, int partitions) {
-        findings = decider.check(candidates, responses, partitions);
+        findings = decider.check(candidates, followed, responses, partitions);
         if (!isClosed) {
             next = scheduler.schedule(INTERVAL, this::begin);
         }

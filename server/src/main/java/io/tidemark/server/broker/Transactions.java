@@ -117,7 +117,7 @@ final class Transactions implements TxnService {
                 .toList();
     }
 
-    private HangingTransactionCheck.Coordinators claims(int localBrokerId, TxnPeers peers) {
+    private HangingTransactionCheck.Brokers claims(int localBrokerId, TxnPeers peers) {
         return (brokerId, writes, callback) -> {
             BrokerRegistration broker = metadata.view().brokers().get(brokerId);
             if (brokerId == localBrokerId) {
@@ -171,7 +171,8 @@ final class Transactions implements TxnService {
 
     @Override
     public void claim(List<OpenWrite> writes, Consumer<Claims> callback) {
-        coordinator.open((loaded, open) -> callback.accept(Claims.of(loaded, open, writes)));
+        coordinator.open(
+                (loaded, open) -> callback.accept(Claims.of(loaded, open, writes, hanging.stableEnds(writes))));
     }
 
     @Override

@@ -12,17 +12,20 @@ import java.util.SortedSet;
  * Which open writes one broker's transaction coordinator will send a marker for.
  *
  * @param loadedPartitions how many partitions of the transaction topic it speaks for
+ * @param stableEnds of the writes' partitions that the broker leads
  */
-public record Claims(int loadedPartitions, List<OpenWrite> claimed) {
+public record Claims(int loadedPartitions, List<OpenWrite> claimed, List<StableEnd> stableEnds) {
     /** Of a broker that did not respond. */
-    public static final Claims NONE = new Claims(0, List.of());
+    public static final Claims NONE = new Claims(0, List.of(), List.of());
 
     public Claims {
         claimed = List.copyOf(claimed);
+        stableEnds = List.copyOf(stableEnds);
     }
 
     /** @param open the transactions of those partitions */
-    public static Claims of(int loadedPartitions, List<TxnDescription> open, List<OpenWrite> writes) {
+    public static Claims of(
+            int loadedPartitions, List<TxnDescription> open, List<OpenWrite> writes, List<StableEnd> stableEnds) {
         Map<Long, SortedSet<TopicPartition>> byProducer = new HashMap<>();
         open.forEach(each -> byProducer.put(each.producer().id(), each.partitions()));
         return new Claims(
@@ -31,6 +34,7 @@ public record Claims(int loadedPartitions, List<OpenWrite> claimed) {
                         .filter(write -> byProducer
                                 .getOrDefault(write.producerId(), Collections.emptySortedSet())
                                 .contains(write.partition()))
-                        .toList());
+                        .toList(),
+                stableEnds);
     }
 }

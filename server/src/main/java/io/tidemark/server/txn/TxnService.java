@@ -44,7 +44,7 @@ public interface TxnService {
             Consumer<TxnResponse.Failed> refused,
             Consumer<Response> callback);
 
-    /** Which of the writes belong to a transaction that this broker's coordinator has open. */
+    /** Which of the writes belong to a transaction that this broker's coordinator has open, and how far their partitions are stable here. */
     void claim(List<OpenWrite> writes, Consumer<Claims> callback);
 
     /** As {@link MarkerHandler#producers}. */

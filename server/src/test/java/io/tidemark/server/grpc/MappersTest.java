@@ -36,6 +36,9 @@ import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.TxnMapper;
 import io.tidemark.server.grpc.control.CommandMapper;
 import io.tidemark.server.grpc.data.ReplicaFetchMapper;
+import io.tidemark.server.txn.Claims;
+import io.tidemark.server.txn.OpenWrite;
+import io.tidemark.server.txn.StableEnd;
 import io.tidemark.server.txn.TxnPeers;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
@@ -128,6 +131,8 @@ final class MappersTest {
                 List.of(new TxnPeers.MarkerWrite(partition, new TxnMarker(producer, true, 4, 9)));
 
         assertThat(TxnMapper.fromWire(TxnMapper.toWire(writes))).isEqualTo(writes);
+        Claims claims = new Claims(3, List.of(new OpenWrite(partition, 7)), List.of(new StableEnd(partition, 10, 12)));
+        assertThat(TxnMapper.fromWire(TxnMapper.toWire(claims))).isEqualTo(claims);
         for (TxnRequest request : List.of(
                 new TxnRequest.Verify("id", producer, partitions),
                 new TxnRequest.Add("id", producer, partitions, TxnProtocol.V2))) {

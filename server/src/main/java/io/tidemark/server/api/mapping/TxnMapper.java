@@ -8,6 +8,7 @@ import io.tidemark.model.TxnMarker;
 import io.tidemark.model.TxnProtocol;
 import io.tidemark.server.txn.Claims;
 import io.tidemark.server.txn.OpenWrite;
+import io.tidemark.server.txn.StableEnd;
 import io.tidemark.server.txn.TxnPeers.MarkerWrite;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
@@ -117,11 +118,26 @@ public final class TxnMapper {
         return ClaimWritesResponse.newBuilder()
                 .setLoadedPartitions(claims.loadedPartitions())
                 .addAllClaimed(unmarked(claims.claimed()))
+                .addAllStableEnds(claims.stableEnds().stream()
+                        .map(end -> ClaimWritesResponse.StableEnd.newBuilder()
+                                .setPartition(AdminMapper.toWire(end.partition()))
+                                .setLastStableOffset(end.lastStableOffset())
+                                .setHighWatermark(end.highWatermark())
+                                .build())
+                        .toList())
                 .build();
     }
 
     public static Claims fromWire(ClaimWritesResponse wire) {
-        return new Claims(wire.getLoadedPartitions(), openWrites(wire.getClaimedList()));
+        return new Claims(
+                wire.getLoadedPartitions(),
+                openWrites(wire.getClaimedList()),
+                wire.getStableEndsList().stream()
+                        .map(end -> new StableEnd(
+                                AdminMapper.fromWire(end.getPartition()),
+                                end.getLastStableOffset(),
+                                end.getHighWatermark()))
+                        .toList());
     }
 
     private static List<UnmarkedWrite> unmarked(List<OpenWrite> writes) {
