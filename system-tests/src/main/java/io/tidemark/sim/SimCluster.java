@@ -531,8 +531,15 @@ public final class SimCluster {
         heal();
         // A process that was asked to stop while it was paused begins to.
         run(Duration.ZERO);
+        // A broker refuses writes until it measures its disk again, and some checks that follow write only once.
+        await("brokers find room on their disks", () -> brokerIds().stream().noneMatch(this::refusesWrites), limit);
         await("processes that stop are gone", () -> brokerIds().stream().noneMatch(this::isStopping), limit);
         brokerIds().stream().filter(id -> !isRunning(id)).forEach(this::start);
+    }
+
+    private boolean refusesWrites(int id) {
+        SimProcess process = host(id).process();
+        return process != null && !process.replication().disks().isWritable();
     }
 
     /** Heals and restarts everything, waits until all replicas have caught up, and compares them and the oracle. */
