@@ -25,23 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class PlainBehindNatIT {
     @Test
     void shouldServeThoseWhoMayAndNobodyElse(@TempDir Path directory) throws Exception {
+        // Any broker may create the offsets topic, so all have its size.
+        Map<String, String> settings = Map.of(
+                "acl.enable", "true",
+                "acl.super.users", "admin",
+                "offsets.topic.num.partitions", "3",
+                "transaction.state.log.num.partitions", "3");
         try (Socket unreachable = new Socket();
-                SecuredBrokers cluster = new SecuredBrokers(directory)) {
+                SecuredBrokers cluster = new SecuredBrokers(directory, settings)) {
             unreachable.bind(new InetSocketAddress("127.0.0.1", 0));
-            String advertised = "client://127.0.0.1:" + unreachable.getLocalPort();
-            cluster.start(
-                    3,
-                    Map.of(
-                            "acl.enable",
-                            "true",
-                            "acl.super.users",
-                            "admin",
-                            "advertised.listeners",
-                            advertised,
-                            "offsets.topic.num.partitions",
-                            "3",
-                            "transaction.state.log.num.partitions",
-                            "3"));
+            Map<String, String> hidden = new TreeMap<>(settings);
+            hidden.put("advertised.listeners", "client://127.0.0.1:" + unreachable.getLocalPort());
+            cluster.start(3, hidden);
             await().atMost(Duration.ofSeconds(30))
                     .until(() ->
                             cluster.admin.describeCluster().join().brokers().size() == 3);
