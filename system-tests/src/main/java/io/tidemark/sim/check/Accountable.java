@@ -96,21 +96,24 @@ final class Accountable {
             return Optional.empty();
         }
         List<CommittedBatch> there = overlapping(batch);
-        if (there.isEmpty() && batch.lastOffset() < mirror.startOffset()) {
+        boolean isReadable = batch.lastOffset() >= mirror.startOffset();
+        if (there.isEmpty() && !isReadable) {
             // The replica's high watermark has passed it only with the mirror's log start. Nobody can read it.
             return Optional.empty();
         }
         if (there.stream().anyMatch(entry -> agree(entry.batch, batch) && !entry.isLostFor(batch))) {
             return Optional.empty();
         }
-        Optional<CommittedBatch> standing =
-                there.stream().filter(entry -> !entry.excused).findFirst();
+        // A mirror's log can start inside a batch, whose earlier offsets had other records before the source lost them.
+        Optional<CommittedBatch> standing = there.stream()
+                .filter(entry -> !entry.excused && !(isReadable && entry.batch.lastOffset() < mirror.startOffset()))
+                .findFirst();
         if (standing.isPresent()) {
             return wasReplaced(batch) ? Optional.empty() : standing.map(entry -> entry.batch);
         }
-        for (CommittedBatch excused : there) {
-            current.remove(excused.batch.baseOffset());
-            replaced.add(excused.batch);
+        for (CommittedBatch gone : there) {
+            current.remove(gone.batch.baseOffset());
+            replaced.add(gone.batch);
         }
         add(batch, confirmed);
         return Optional.empty();

@@ -182,6 +182,28 @@ final class AccountableTest {
         assertThat(story.accountable.at(0)).contains(next);
     }
 
+    // Fails if: Accountable.committed compares below a mirror's log start, or stops comparing at or above it
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void shouldCompareABatchOfAMirrorOnlyFromItsLogStart(long startOffset, boolean isContradicted) {
+        // given
+        Story story = new Story(Cleanup.DELETE);
+        story.tell("isr AB");
+        story.show(new BatchMark(0, 1, 0, 77, List.of(new RecordMark(0, null, "a"), new RecordMark(1, null, "b"))));
+        PartitionState mirror = story.states.getFirst().toBuilder()
+                .mirror(new MirrorState(
+                        MirrorState.Mode.COPYING, "source", new UUID(0, 0), startOffset, -1, -1, 0, 0, ""))
+                .build();
+        BatchMark other =
+                new BatchMark(1, 2, 1, 78, List.of(new RecordMark(1, null, "c"), new RecordMark(2, null, "d")));
+
+        // when
+        Optional<BatchMark> contradicted = story.accountable.committed(other, mirror);
+
+        // then
+        assertThat(contradicted.isPresent()).isEqualTo(isContradicted);
+    }
+
     // Fails if: Accountable.agree compares batches of compacted partitions by their CRC
     @Test
     void shouldLetBatchesOfCompactedPartitionsShrink() {
