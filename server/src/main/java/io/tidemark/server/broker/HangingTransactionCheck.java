@@ -24,12 +24,13 @@ import io.tidemark.server.txn.StableEnd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -51,9 +52,6 @@ final class HangingTransactionCheck {
     private final HangingTransactions decider = new HangingTransactions();
     private Set<StableOffset> heldBack = new HashSet<>();
     private Set<Unstable> pending = new HashSet<>();
-    /** The replicas that have candidates in this check and do not lead. */
-    private Map<TopicPartition, PartitionView> followed = new HashMap<>();
-
     private volatile List<Finding> findings = List.of();
     private volatile boolean isClosed;
     private volatile Cancellable next;
@@ -104,21 +102,30 @@ final class HangingTransactionCheck {
         if (isClosed) {
             return;
         }
-        List<Candidate> candidates = stalledRecords();
+        Map<TopicPartition, PartitionView> followed = new HashMap<>();
+        List<Candidate> candidates = new ArrayList<>();
+        List<Candidate> ofFollowers = new ArrayList<>();
+        stalledReplicas().forEach((name, view) -> {
+            if (view.role() == PartitionView.Role.LEADER) {
+                candidates.addAll(openIn(name, Candidate::ofRecords));
+            } else {
+                followed.put(name, view);
+                ofFollowers.addAll(openIn(name, (write, first) -> Candidate.ofFollower(write, first, brokerId)));
+            }
+        });
         sources.groups().unstableOffsets(offsets -> {
             candidates.addAll(stalledOffsets(offsets));
             // Followers come last, since most of their candidates are their leaders' too.
-            candidates.sort(Comparator.comparing(
-                    each -> followed.containsKey(each.write().partition())));
-            ask(candidates.stream().limit(MAX_CANDIDATES).toList());
+            candidates.addAll(ofFollowers);
+            ask(candidates.stream().limit(MAX_CANDIDATES).toList(), followed);
         });
     }
 
-    private List<Candidate> stalledRecords() {
+    /** Those that an open transaction has held at the same last stable offset since the last check. */
+    private Map<TopicPartition, PartitionView> stalledReplicas() {
         Set<StableOffset> before = heldBack;
         heldBack = new HashSet<>();
-        followed = new HashMap<>();
-        List<Candidate> candidates = new ArrayList<>();
+        Map<TopicPartition, PartitionView> stalled = new LinkedHashMap<>();
         for (Partition replica : sources.replication().replicas().partitions()) {
             PartitionView view = replica.view();
             if (view.role() == PartitionView.Role.NONE || view.lastStableOffset() >= view.highWatermark()) {
@@ -131,22 +138,18 @@ final class HangingTransactionCheck {
             StableOffset stable = new StableOffset(name, view.lastStableOffset());
             heldBack.add(stable);
             if (before.contains(stable)) {
-                if (view.role() == PartitionView.Role.FOLLOWER) {
-                    followed.put(name, view);
-                }
-                sources.replication().markers().producers(name, true).producers().stream()
-                        .filter(each -> each.openTxnFirstOffset() >= 0)
-                        .forEach(each -> candidates.add(
-                                candidate(new OpenWrite(name, each.producer().id()), each.openTxnFirstOffset())));
+                stalled.put(name, view);
             }
         }
-        return candidates;
+        return stalled;
     }
 
-    private Candidate candidate(OpenWrite write, long firstOffset) {
-        return followed.containsKey(write.partition())
-                ? Candidate.ofFollower(write, firstOffset, brokerId)
-                : Candidate.ofRecords(write, firstOffset);
+    /** @param candidate takes an open write and its first offset */
+    private List<Candidate> openIn(TopicPartition name, BiFunction<OpenWrite, Long, Candidate> candidate) {
+        return sources.replication().markers().producers(name, true).producers().stream()
+                .filter(each -> each.openTxnFirstOffset() >= 0)
+                .map(each -> candidate.apply(new OpenWrite(name, each.producer().id()), each.openTxnFirstOffset()))
+                .toList();
     }
 
     private List<Candidate> stalledOffsets(List<Unstable> offsets) {
@@ -167,11 +170,11 @@ final class HangingTransactionCheck {
                 .toList();
     }
 
-    private void ask(List<Candidate> candidates) {
+    private void ask(List<Candidate> candidates, Map<TopicPartition, PartitionView> followed) {
         TopicState topic = metadata.view().topics().get(TopicNames.TRANSACTIONS);
         // A transaction topic that is yet to be adopted may know them.
         if (candidates.isEmpty() || (topic == null && !sources.missing().isUnused(TopicNames.TRANSACTIONS))) {
-            end(List.of(), List.of(), 0);
+            end(decider.check(List.of(), Map.of(), List.of(), 0));
             return;
         }
         Collection<PartitionState> coordinated =
@@ -187,11 +190,11 @@ final class HangingTransactionCheck {
                         .distinct()
                         .toList(),
                 (broker, callback) -> sources.brokers().claim(broker, writes, callback),
-                responses -> end(candidates, responses, coordinated.size()));
+                responses -> end(decider.check(candidates, followed, responses, coordinated.size())));
     }
 
-    private void end(List<Candidate> candidates, List<Claims> responses, int partitions) {
-        findings = decider.check(candidates, followed, responses, partitions);
+    private void end(List<Finding> found) {
+        findings = found;
         if (!isClosed) {
             next = scheduler.schedule(INTERVAL, this::begin);
         }
