@@ -255,13 +255,18 @@ public final class ReplicaTier {
 
     /** Whether the follower's last batch, which this log has evicted, is known to have been in it, with its epoch. */
     boolean confirms(FetchEntry entry) {
+        long last = entry.fetchOffset() - 1;
+        if (last < logStartOffset()) {
+            // A power loss can take deleted batches and leave the log start. The log's last epoch is then an earlier
+            // batch's.
+            return false;
+        }
         boolean isLevel = endsAt(entry, log.end()) || endsAt(entry, inheritedEnd);
         if (isTiered() && isLevel && rules.keeps(SafetyRule.LEVEL_FOLLOWER_NEEDS_NO_STORE)) {
             // A log remembers its last epoch, so the followers of a partition that was idle need no store.
             return true;
         }
         TierRange range = known.range();
-        long last = entry.fetchOffset() - 1;
         return range != null
                 && last >= range.startOffset()
                 && last < range.endOffset()
