@@ -1,5 +1,7 @@
 package io.tidemark.kafkatests.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.cli.dev.LocalCluster;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.typed.Serdes;
@@ -31,6 +33,7 @@ final class MixedLoad implements AutoCloseable {
     private final Admin admin;
     private final TypedProducer<String, String> producer;
     private final KafkaConsumer<String, String> consumer;
+    private long newTopicReadNs = System.nanoTime();
 
     MixedLoad(LocalCluster cluster) {
         this.cluster = cluster;
@@ -48,12 +51,24 @@ final class MixedLoad implements AutoCloseable {
         admin.createTopics(List.of(lasting, deadLetters)).all().get();
         consumer.subscribe(new SubscriptionPattern("soak-.*"));
         repeat("steady: producer", STEADY_PERIOD, () -> TidemarkVisits.send(producer, Rounds.LASTING_TOPIC));
-        repeat("steady: consumer", READ_PERIOD, () -> Visit.firstRecords(() -> consumer.poll(Visit.POLL)));
+        repeat("steady: consumer", READ_PERIOD, this::read);
         for (Rounds.Kind kind : Rounds.Kind.values()) {
             Rounds rounds = new Rounds(kind, cluster, admin, tally);
             long delayMs = kind.ordinal() * BETWEEN_KINDS.toMillis();
             threads.scheduleAtFixedRate(rounds, delayMs, kind.period.toMillis(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** The lasting topic alone would hide a consumer that learns of no new topic. */
+    private void read() {
+        boolean readsNewTopic = Visit.firstRecords(() -> consumer.poll(Visit.POLL)).partitions().stream()
+                .anyMatch(partition -> !partition.topic().equals(Rounds.LASTING_TOPIC));
+        if (readsNewTopic) {
+            newTopicReadNs = System.nanoTime();
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - newTopicReadNs))
+                .as("the time without a record of a new topic")
+                .isLessThan(Visit.PATIENCE);
     }
 
     private void repeat(String kind, Duration period, Tally.Step step) {
