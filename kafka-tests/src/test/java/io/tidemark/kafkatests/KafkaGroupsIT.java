@@ -1,6 +1,7 @@
 package io.tidemark.kafkatests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.MemberToRemove;
@@ -29,7 +32,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
@@ -298,6 +305,35 @@ final class KafkaGroupsIT {
                 .flatExtracting(each -> each.assignment().topicPartitions())
                 .extracting(TopicPartition::topic)
                 .containsOnly("sales.eu", "sales.us");
+    }
+
+    // Fails if: Metadata has a topic without a name for Java's consumer, which then never learns of another topic
+    @Test
+    void shouldFollowAPatternAfterAnAssignedTopicIsDeleted() throws Exception {
+        assumeFalse(PEER, "Kafka sends the topic without a name");
+        // Until its next heartbeat, the member asks for the deleted topic's id.
+        AlterConfigOp rarely =
+                new AlterConfigOp(new ConfigEntry("consumer.heartbeat.interval.ms", "5000"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, "stock"), List.of(rarely)))
+                .all()
+                .get();
+        produce(create("stock.eu"));
+        produce(create("stock.old"));
+        Member member = java(Clients.NEWEST, "uniform", "stock", "only", "stock\\..*");
+        awaitRecords(member, at(0, ALL), at(0, ALL));
+
+        Uuid deleted = admin.describeTopics(List.of("stock.old"))
+                .allTopicNames()
+                .get()
+                .get("stock.old")
+                .topicId();
+        admin.deleteTopics(List.of("stock.old")).all().get();
+        produce(create("stock.us"));
+
+        awaitRecords(member, at(0, ALL), at(0, ALL), at(0, ALL));
+        assertThatThrownBy(admin.describeTopics(TopicCollection.ofTopicIds(List.of(deleted)))
+                        .allTopicIds()::get)
+                .hasCauseInstanceOf(UnknownTopicIdException.class);
     }
 
     @ParameterizedTest

@@ -49,11 +49,15 @@ final class KafkaMetadata {
         SortedMap<Integer, NodeEndpoint> brokers = brokers(cluster);
         List<TopicResult> topics = new ArrayList<>();
         ErrorCode outcome = ErrorCode.NONE;
+        boolean readsNullNames = readsNullNames(request);
         for (ClusterMetadata.Topic topic : cluster.topics()) {
             TopicState state = topic.state();
             TopicId id = topic.id();
             boolean named = state != null || id == null;
             outcome = outcome == ErrorCode.NONE ? topic.error() : outcome;
+            if (!named && !readsNullNames) {
+                continue;
+            }
             topics.add(new TopicResult(
                     state != null ? KafkaError.NONE : whyMissing(topic, request.allowAutoTopicCreation(), exchange),
                     named ? topic.name() : null,
@@ -83,6 +87,15 @@ final class KafkaMetadata {
                         clusterOperations(request.includeClusterAuthorizedOperations(), caller),
                         KafkaError.NONE),
                 outcome);
+    }
+
+    /**
+     * Java's client asks by id with empty names. Its consumer throws on a topic without a name, and then never asks again
+     * (docs/decisions/0013-kafka-protocol.md).
+     */
+    private static boolean readsNullNames(MetadataMessages.Request request) {
+        List<MetadataMessages.Topic> topics = request.topics();
+        return topics != null && topics.stream().anyMatch(topic -> topic.name() == null);
     }
 
     /** As in Kafka, a request that has any id is by id alone. */

@@ -94,6 +94,17 @@ final class KafkaMetadataTest {
     }
 
     @Test
+    void shouldLeaveOutATopicWithoutANameIfTheRequestHasNoNullName() {
+        Request byId = new Request(
+                List.of(new Topic(DataRig.ID.toUuid(), ""), new Topic(new UUID(1, 2), "")), true, true, true);
+        assertThat(send(12, byId).topics()).extracting(TopicResult::name).containsExactly("t");
+
+        rig.restrictTo();
+
+        assertThat(send(12, byId).topics()).isEmpty();
+    }
+
+    @Test
     void shouldHideFromACallerWithoutRightsAllButTheBrokers() {
         Request byId = new Request(
                 List.of(new Topic(DataRig.ID.toUuid(), null), new Topic(new UUID(1, 2), null)), true, true, true);
