@@ -8,6 +8,8 @@ import sys
 
 from commands import BOOTSTRAP, LIBRDKAFKA_MEMBER, Record, librdkafka_producer, serve
 
+LATEST = -1
+
 
 def command(arguments, settings):
     options = [word for setting in settings.items() for word in ("-X", "%s=%s" % setting)]
@@ -25,9 +27,13 @@ def produce(topic, partition, codec, acks, records):
     # Headers and -Z (empty means null) apply to all records of a run.
     for (headers, tombstones), run in itertools.groupby(records, lambda r: (r.headers, r.value is None)):
         options = [word for k, v in headers for word in ("-H", k.encode() + (b"" if v is None else b"=" + v))]
-        stdin = b"".join((b"" if r.key is None else r.key + b"<key>") + (r.value or b"") + b"<end>" for r in run)
+        lines = [(b"" if r.key is None else r.key + b"<key>") + (r.value or b"") + b"<end>" for r in run]
+        first = offset_at(topic, partition, LATEST) if acks == "0" else None
         done = kcat(["-P", "-vv", "-t", topic, "-p", str(partition), "-K<key>", "-D<end>", *options, *["-Z"] * tombstones],
-                    librdkafka_producer(codec, acks), stdin)
+                    librdkafka_producer(codec, acks), b"".join(lines))
+        if first is not None:
+            # With acks=0, kcat exits before its records are appended, and the next run's connection could overtake them.
+            kcat(["-C", "-t", topic, "-p", str(partition), "-o", str(first), "-c", str(len(lines))], {"fetch.wait.max.ms": 20})
     return re.findall(r"delivered to partition \d+ \(offset (-?\d+)\)", done.stderr.decode())[-1]
 
 
