@@ -253,24 +253,27 @@ public final class ReplicaTier {
         return !isUnopened() || (known.logStart() >= least && rules.keeps(SafetyRule.EARLIEST_NEEDS_NO_STORE));
     }
 
+    /**
+     * Whether the record before that end is deleted. A power loss can take such batches and leave the log start, and the log's last epoch
+     * is then an earlier batch's. Until a manifest or ZooKeeper has the trim, only the stored bound tells of it.
+     */
+    boolean mayHaveStaleEpoch(long endOffset) {
+        return endOffset <= Math.max(logStartOffset(), deleted().offset());
+    }
+
     /** Whether the follower's last batch, which this log has evicted, is known to have been in it, with its epoch. */
     boolean confirms(FetchEntry entry) {
-        long last = entry.fetchOffset() - 1;
-        if (last < logStartOffset()) {
-            // A power loss can take deleted batches and leave the log start. The log's last epoch is then an earlier
-            // batch's.
+        if (mayHaveStaleEpoch(entry.fetchOffset())) {
             return false;
         }
-        boolean isLevel = endsAt(entry, log.end()) || endsAt(entry, inheritedEnd);
-        if (isTiered() && isLevel && rules.keeps(SafetyRule.LEVEL_FOLLOWER_NEEDS_NO_STORE)) {
-            // A log remembers its last epoch, so the followers of a partition that was idle need no store.
-            return true;
-        }
         TierRange range = known.range();
-        return range != null
-                && last >= range.startOffset()
-                && last < range.endOffset()
-                && epochs().epochAt(last) == entry.lastFetchedEpoch();
+        long last = entry.fetchOffset() - 1;
+        if (range != null && last >= range.startOffset() && last < range.endOffset()) {
+            return epochs().epochAt(last) == entry.lastFetchedEpoch();
+        }
+        // A log remembers its last epoch, so the followers of a partition that was idle need no store.
+        boolean isLevel = endsAt(entry, log.end()) || endsAt(entry, inheritedEnd);
+        return isTiered() && isLevel && rules.keeps(SafetyRule.LEVEL_FOLLOWER_NEEDS_NO_STORE);
     }
 
     private static boolean endsAt(FetchEntry follower, @Nullable LogEnd end) {
@@ -412,10 +415,13 @@ public final class ReplicaTier {
         }
     }
 
-    /** The log is about to start at the offset. Above the tier end only this replica may be left to say that nothing was lost. */
+    /**
+     * The log is about to start at the offset. Above the tier end only this replica may be left to say that nothing was lost. At the tier
+     * end {@link #mayHaveStaleEpoch} needs the bound too.
+     */
     void beforeDeleting(long offset) {
         if (isTiered()
-                && offset > known.tierEnd()
+                && offset >= known.tierEnd()
                 && offset >= log.startOffset()
                 && rules.keeps(SafetyRule.REPLICA_STORES_DELETION)) {
             log.deletions().deletedBound(deleted().atLeast(offset));

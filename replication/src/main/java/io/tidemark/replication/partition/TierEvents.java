@@ -94,7 +94,7 @@ public final class TierEvents {
 
     private boolean fit(TierTerm term, RestartPoint end) {
         LeaderRole leader = replica.leader();
-        LogEnd elected = leader == null ? log.end() : leader.epochStart();
+        LogEnd elected = leader == null ? log.end() : withoutStaleEpoch(leader.epochStart(), end);
         Continuity continuity = continuity(elected, end);
         if (leader != null || continuity == Continuity.CONTINUES) {
             return continuity != Continuity.DIFFERS;
@@ -104,6 +104,13 @@ public final class TierEvents {
         }
         replica.truncations().restartAt(end);
         return true;
+    }
+
+    /** A leader that serves was in sync. If its deleted last batch seems older than the tier's, it has lost the later ones. */
+    private LogEnd withoutStaleEpoch(LogEnd elected, RestartPoint end) {
+        boolean isStale =
+                elected.lastEpoch() < end.lastEpoch() && replica.tier().mayHaveStaleEpoch(elected.offset());
+        return isStale ? new LogEnd(elected.offset(), elected.position(), -1) : elected;
     }
 
     /** Eviction does not take the partition's lock, and an epoch that it has just removed would look like another history. */
