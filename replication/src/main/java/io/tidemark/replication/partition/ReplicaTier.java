@@ -263,13 +263,13 @@ public final class ReplicaTier {
 
     /** Whether the follower's last batch, which this log has evicted, is known to have been in it, with its epoch. */
     boolean confirms(FetchEntry entry) {
-        if (mayHaveStaleEpoch(entry.fetchOffset())) {
-            return false;
-        }
         TierRange range = known.range();
         long last = entry.fetchOffset() - 1;
-        if (range != null && last >= range.startOffset() && last < range.endOffset()) {
+        if (range != null && last >= logStartOffset() && last < range.endOffset()) {
             return epochs().epochAt(last) == entry.lastFetchedEpoch();
+        }
+        if (mayHaveStaleEpoch(entry.fetchOffset())) {
+            return false;
         }
         // A log remembers its last epoch, so the followers of a partition that was idle need no store.
         boolean isLevel = endsAt(entry, log.end()) || endsAt(entry, inheritedEnd);
@@ -459,8 +459,9 @@ public final class ReplicaTier {
 
     private void know(Known next) {
         known = next;
-        if (next.tierEnd() >= deleted().offset()) {
-            // The tier has what this log lacks, so a later gap there is a loss.
+        if (next.tierEnd() > deleted().offset()) {
+            // The tier has what this log lacks, so a later gap there is a loss. A bound at the tier end stays for
+            // mayHaveStaleEpoch.
             log.deletions().deletedBound(deleted().atMost(next.logStart()));
         }
         log.tiering().evictBelow(isAllLocal(next.range()) ? LogTiering.EMPTY_TIER : next.tierEnd());
