@@ -46,8 +46,6 @@ public final class JavaDriver {
     /** Longer than linger.ms, so that several batches are in flight while a broker is slow. */
     private static final Duration BETWEEN_RECORDS = Duration.ofMillis(50);
 
-    private final Login login = new Login(
-            Account.LIBRARY, Optional.ofNullable(System.getenv(Login.VARIABLE)).map(Path::of));
     private final String bootstrap;
     private final String topic;
     private final String role;
@@ -75,6 +73,20 @@ public final class JavaDriver {
                     driver.reply(words.get(1), words.subList(2, words.size())).line()));
         }
         System.exit(0);
+    }
+
+    static Login login() {
+        return new Login(
+                Account.LIBRARY,
+                Optional.ofNullable(System.getenv(Login.VARIABLE)).map(Path::of));
+    }
+
+    private static Map<String, Object> withLogin(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(login().kafka(settings));
+        if (all.containsKey("sasl.mechanism") && AppInfoParser.getVersion().startsWith("2.")) {
+            all.put("sasl.client.callback.handler.class", PasswordCallbacks.class);
+        }
+        return all;
     }
 
     private Reply reply(String command, List<String> arguments) {
@@ -137,7 +149,7 @@ public final class JavaDriver {
     private void createProducer(String key, String value) {
         transactional = key.equals("transactional.id");
         producer = new KafkaProducer<>(
-                login.kafka(Map.of("bootstrap.servers", bootstrap, key, value)),
+                withLogin(Map.of("bootstrap.servers", bootstrap, key, value)),
                 new StringSerializer(),
                 new StringSerializer());
     }
@@ -156,7 +168,7 @@ public final class JavaDriver {
                 System.getenv().getOrDefault(Racks.VARIABLE, ""),
                 "isolation.level",
                 "read_committed");
-        consumer = new KafkaConsumer<>(login.kafka(settings), new StringDeserializer(), new StringDeserializer());
+        consumer = new KafkaConsumer<>(withLogin(settings), new StringDeserializer(), new StringDeserializer());
         return consumer;
     }
 
