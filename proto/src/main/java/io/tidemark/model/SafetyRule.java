@@ -652,7 +652,10 @@ public enum SafetyRule {
     FORGOTTEN_BOUND_IS_DURABLE("I27", "forgotten deletions unknown after a restart"),
 
     /** A replica that has missed forgotten deletions is copied afresh. Without it the replica keeps the deleted keys. */
-    OUTDATED_COPY_RESTARTS("I27", "outdated replica continues its log");
+    OUTDATED_COPY_RESTARTS("I27", "outdated replica continues its log"),
+
+    /** A leader rejects a position only after ZooKeeper has confirmed that it leads. Without it a deposed one rejects its successor's. */
+    REJECTING_LEADER_IS_CONFIRMED("F2", "deposed leader rejects a valid position");
 
     private final String rule;
     private final String fault;

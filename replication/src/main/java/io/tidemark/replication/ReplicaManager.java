@@ -26,6 +26,7 @@ import io.tidemark.model.internal.FollowerTimings;
 import io.tidemark.model.internal.InheritedCommit;
 import io.tidemark.model.internal.LogHistory;
 import io.tidemark.replication.internal.CommitFiles;
+import io.tidemark.replication.internal.LeadershipChecks;
 import io.tidemark.replication.internal.SlowFollowers;
 import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Became;
@@ -83,6 +84,7 @@ public final class ReplicaManager {
     private final AtomicLong retiredCuts = new AtomicLong();
     private volatile Consumer<Partition> roleListener = partition -> {};
     private volatile Optional<InheritedCommits> commits = Optional.empty();
+    private volatile Optional<LeadershipChecks> leaderships = Optional.empty();
     private int controllerId = -1;
     private List<Follower> registered = List.of();
 
@@ -153,6 +155,15 @@ public final class ReplicaManager {
             commits = Optional.of(
                     new InheritedCommits(files, storage, background, leader -> signal(leader, leader.onLocalForced())));
         }
+    }
+
+    /** Where leaders confirm that they lead before they reject a position. To be called before {@link #startup}. Not part of the API. */
+    public void confirmLeadershipsIn(LeadershipChecks.Store store) {
+        // A woken fetch reads its logs, which the store's thread must not wait for.
+        leaderships = Optional.of(new LeadershipChecks(
+                store,
+                clock,
+                name -> scheduler.schedule(Duration.ZERO, () -> others.signals().leadershipConfirmed(name))));
     }
 
     /** The samples of this broker's leaders. Not part of the API. */
@@ -449,6 +460,7 @@ public final class ReplicaManager {
                 highWatermark,
                 () -> storage.checkpoints().write(this::partitions));
         partition.consumerReads().listenToDamage(() -> onDamage(name));
+        leaderships.ifPresent(partition.consumerReads()::confirmLeadershipBy);
         commits.ifPresent(all -> all.serve(partition));
         others.partitions().put(partition);
         return partition;

@@ -34,6 +34,9 @@ public interface Signals {
     /** Consumers' fetches that wait for the partition's tier may go on. */
     default void tierLoaded(TopicPartition partition) {}
 
+    /** Consumers' fetches whose position the leader may now reject can go on. */
+    default void leadershipConfirmed(TopicPartition partition) {}
+
     /** A role ended, the log was truncated, or the replica stopped: everyone who waits is answered with {@code error} now. */
     void ended(TopicPartition partition, ErrorCode error);
 }

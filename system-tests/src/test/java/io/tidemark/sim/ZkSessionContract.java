@@ -50,6 +50,19 @@ abstract class ZkSessionContract {
     }
 
     @Test
+    void shouldPassAMultiThatOnlyChecksAnyVersion() {
+        ZkSession session = connected();
+        create(session, "/a", "", CreateMode.PERSISTENT);
+        set(session, "/a", "changed", 0);
+        AtomicReference<ZkResult<List<ZkStat>>> passed = new AtomicReference<>();
+
+        session.multi(List.of(new ZkOp.Check("/a", ZkSession.ANY_VERSION)), passed::set);
+        until(() -> passed.get() != null);
+
+        assertThat(passed.get().kind()).isEqualTo(Kind.OK);
+    }
+
+    @Test
     void shouldCreateReadChangeAndDelete() {
         ZkSession session = connected();
 

@@ -286,8 +286,30 @@ final class ConsumerFetches {
         if (outcome instanceof ConsumerRead.Data data) {
             return found(pass, entry, partition, before, data, tierWakeUps);
         }
-        pass.mustRespond = true;
+        if (outcome instanceof ConsumerRead.Refused refused && isHeldRejection(refused)) {
+            awaitConfirmation(pass, entry, partition, before);
+        } else {
+            pass.mustRespond = true;
+        }
         return withoutData(entry, partition, before, outcome);
+    }
+
+    /** See {@link ConsumerReads#readForClient}. */
+    private static boolean isHeldRejection(ConsumerRead.Refused refused) {
+        return refused.error() == ErrorCode.OFFSET_NOT_AVAILABLE || refused.error() == ErrorCode.LEADER_NOT_AVAILABLE;
+    }
+
+    /** The consumer then gets the rejection in this response, and does not ask in a loop if there is no confirmation. */
+    private static void awaitConfirmation(
+            Pass pass, ConsumerFetch.Entry entry, Partition partition, PartitionView before) {
+        ConsumerReads reads = partition.consumerReads();
+        pass.waits.add(new DelayedFetch.Wait(
+                partition::view,
+                PartitionView::servesConsumers,
+                () -> !reads.awaitsConfirmation(entry),
+                before.leaderEpoch(),
+                before.truncations(),
+                Long.MAX_VALUE));
     }
 
     /** A range is sent on a network loop, so it must be in the page cache of a fast directory. Only Kafka's clients get batches as stored. */

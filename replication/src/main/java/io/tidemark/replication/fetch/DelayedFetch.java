@@ -26,7 +26,8 @@ final class DelayedFetch extends DelayedOperation {
      *
      * @param view the partition's; one volatile read
      * @param serves whether the replica with that view serves this consumer
-     * @param hasMoved whether the offset was deleted or evicted, or the tier has given what the read needs; reads only volatile fields
+     * @param hasMoved whether the offset was deleted or evicted, the tier has given what the read needs, or the position may now be
+     *     rejected; never blocks
      * @param leaderEpoch of the read that found too little
      * @param truncations of the log before that read
      */

@@ -43,7 +43,7 @@ public final class FetchHandler {
      * A consumer's fetch: whole batches below the high watermark. Waits until the sum over all entries of high watermark
      * position - fetch position reaches {@code minBytes}, at most {@code maxWaitMs}; an error, a
      * divergence or a preferred replica is answered at once. An offset between a new leader's high watermark and its log end waits like one at
-     * the end (I16).
+     * the end (I16). A position that the leader would reject waits until it has confirmed that it leads (F2).
      *
      * <p>The first entry with data, counted from a random one, gives at least one whole batch; the others keep to the
      * limits (KAFKA-2063).

@@ -112,6 +112,11 @@ public final class PurgatorySignals implements Signals {
     }
 
     @Override
+    public void leadershipConfirmed(TopicPartition partition) {
+        wakeConsumers(partition);
+    }
+
+    @Override
     public void tierLoaded(TopicPartition partition) {
         wakeConsumers(partition);
     }

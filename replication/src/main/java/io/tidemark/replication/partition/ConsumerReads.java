@@ -13,6 +13,7 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
+import io.tidemark.replication.internal.LeadershipChecks;
 import io.tidemark.replication.internal.ReadPermit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -43,6 +44,7 @@ public final class ConsumerReads {
     private final ReadPermit permit;
     private final FollowerServing serving;
     private final MirrorReach reach;
+    private final PositionRejections rejections;
     private final Function<Supplier<OffsetLookup>, OffsetLookup> locked;
     private final SafetyRules rules;
     private volatile Runnable onDamage = () -> {};
@@ -81,6 +83,7 @@ public final class ConsumerReads {
         this.permit = permit;
         this.serving = new FollowerServing(rules);
         this.reach = new MirrorReach(log, replica.tier(), rules);
+        this.rejections = new PositionRejections(log.partition(), rules);
         this.locked = locked;
         this.rules = rules;
     }
@@ -90,13 +93,22 @@ public final class ConsumerReads {
         onDamage = listener;
     }
 
+    /** Makes this replica confirm that it leads before it rejects a client's position. Not part of the API. */
+    public void confirmLeadershipBy(LeadershipChecks checks) {
+        rejections.confirmBy(checks);
+    }
+
     /**
      * As {@link #read}, for a client. Clients give up on CORRUPT_MESSAGE. So a leader whose own copy is damaged gives an empty result while
      * another replica can take over: the fetch waits, and the end of the leadership sends it there.
+     *
+     * <p>A position beyond the log end or in another history gets OFFSET_NOT_AVAILABLE or LEADER_NOT_AVAILABLE while
+     * {@link #awaitsConfirmation}.
      */
     public ConsumerRead readForClient(
             Request request, ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum) {
-        ConsumerRead read = read(request, entry, maxBytes, minimum);
+        LocalReplicaState.Published before = replica.published();
+        ConsumerRead read = read(before, request, entry, maxBytes, minimum);
         if (read instanceof ConsumerRead.Refused refused
                 && refused.error() == ErrorCode.CORRUPT_MESSAGE
                 && entry.fetchOffset() >= log.startOffset()) {
@@ -106,7 +118,12 @@ public final class ConsumerReads {
             }
             return handsOver(now.state()) ? reads.waiting(now.view()) : read;
         }
-        return read;
+        return rejections.screen(before, entry, read, replica.tier());
+    }
+
+    /** Whether this leader would reject the entry's position, but does not know yet that it still leads. Not part of the API. */
+    public boolean awaitsConfirmation(ConsumerFetch.Entry entry) {
+        return rejections.isHeld(replica.published(), entry);
     }
 
     /** Whether the controller will replace this leader, which it is then asked to do. It removes no last copy. */
@@ -128,7 +145,15 @@ public final class ConsumerReads {
      * @param maxBytes applies instead of the entry's limit; or {@link #SKIP_READ}
      */
     public ConsumerRead read(Request request, ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum) {
-        LocalReplicaState.Published now = replica.published();
+        return read(replica.published(), request, entry, maxBytes, minimum);
+    }
+
+    private ConsumerRead read(
+            LocalReplicaState.Published now,
+            Request request,
+            ConsumerFetch.Entry entry,
+            int maxBytes,
+            ReadRequest.Minimum minimum) {
         PartitionView view = now.view();
         ErrorCode error = Fencing.consumer(view, now.idleError(), entry.currentLeaderEpoch(), serves(view, entry));
         if (error != ErrorCode.NONE) {
@@ -181,9 +206,17 @@ public final class ConsumerReads {
         return fenced(clientLeaderEpoch, () -> replica.endOfEpoch(epoch));
     }
 
-    /** {@link #endOfEpoch} for a consumer that validates its position: a mirror's last epoch lasts until its source has ended it. */
+    /**
+     * {@link #endOfEpoch} for a consumer that validates its position: a mirror's last epoch lasts until its source has ended it. If a
+     * successor could name another end, the result is a retriable error until this leader has confirmed that it leads.
+     */
     public OffsetLookup reachOfEpoch(int epoch, int clientLeaderEpoch) {
-        return fenced(clientLeaderEpoch, () -> reach.extend(replica.published(), epoch, replica.endOfEpoch(epoch)));
+        OffsetLookup end =
+                fenced(clientLeaderEpoch, () -> reach.extend(replica.published(), epoch, replica.endOfEpoch(epoch)));
+        LocalReplicaState.Published now = replica.published();
+        return end instanceof OffsetLookup.Found found && !now.view().leadsIn(found.leaderEpoch())
+                ? refusedLookup(ErrorCode.NOT_LEADER_OR_FOLLOWER, now.view())
+                : rejections.screen(now, epoch, end);
     }
 
     /** Whether this replica leads a mirror that has yet to copy the entry's position; a read then finds nothing. Not part of the API. */

@@ -1,5 +1,6 @@
 package io.tidemark.server.broker;
 
+import io.tidemark.coordination.controller.internal.StoredLeaders;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ReplicationConfig;
 import io.tidemark.core.runtime.internal.ThreadCounts;
@@ -79,6 +80,9 @@ final class Replicas {
         CommitFiles commits =
                 new CommitFiles(environment.files(), logs.directories().directories());
         replication.replicas().recordCommitsIn(commits, environment.logScheduler());
+        replication
+                .replicas()
+                .confirmLeadershipsIn(new StoredLeaders(context.zooKeeper().session())::confirm);
         replication.replicas().startup();
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));
         context.health().add(new CorruptLogs(context.config().brokerId(), replication.replicas()::partitions));

@@ -203,6 +203,7 @@ final class SearchSpaces {
             case FOLLOWER_SERVES_STABLE -> TRANSACTIONS.having("racks 3");
             case ONLY_LEADER_REJECTS_OFFSET -> TRANSACTIONS.only(NETWORK).having("racks 3", "txn-consumer.*kafka");
             case DAMAGED_LEADER_HOLDS_READERS -> damage.steps(20).only(DAMAGE).having("racks", "flip-bits leader");
+            case REJECTING_LEADER_IS_CONFIRMED -> PLAIN.only(NETWORK, PROCESS).having("racks");
             case SEARCH_REMEMBERS_DAMAGE -> damage.having("flip-bits leader\n.*search-by-time");
             default -> PLAIN.having("racks 3");
         };

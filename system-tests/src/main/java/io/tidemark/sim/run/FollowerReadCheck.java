@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * What followers give to consumers: only records that are committed (F1), and nothing that would move a valid position (F2). The readers' own
@@ -31,6 +32,8 @@ final class FollowerReadCheck implements Racks.Observer {
     private final SimCluster cluster;
     private final SortedMap<TopicPartition, Committed> committed = new TreeMap<>();
     private final List<Given> unchecked = new ArrayList<>();
+    private final List<TopicPartition> fetched = new ArrayList<>();
+    private final Consumer<TopicPartition> onFetched;
     private long records;
 
     private record Given(SimHost broker, TopicPartition partition, Harm harm, List<RecordMark> records) {}
@@ -49,7 +52,9 @@ final class FollowerReadCheck implements Racks.Observer {
         private long endOffset;
     }
 
-    FollowerReadCheck(SimCluster cluster) {
+    /** @param onFetched given each partition that a consumer has fetched, after that event */
+    FollowerReadCheck(SimCluster cluster, Consumer<TopicPartition> onFetched) {
+        this.onFetched = onFetched;
         this.cluster = cluster;
     }
 
@@ -60,6 +65,7 @@ final class FollowerReadCheck implements Racks.Observer {
 
     @Override
     public void giving(SimHost broker, ConsumerFetch.Entry entry, ConsumerFetch.Result result) {
+        fetched.add(result.partition());
         boolean isFollower = cluster.partitionOf(broker.id(), result.partition())
                 .filter(replica -> replica.view().role() == PartitionView.Role.FOLLOWER)
                 .isPresent();
@@ -104,6 +110,8 @@ final class FollowerReadCheck implements Racks.Observer {
             }
         }
         unchecked.clear();
+        fetched.forEach(onFetched);
+        fetched.clear();
     }
 
     private void check(Given given) {

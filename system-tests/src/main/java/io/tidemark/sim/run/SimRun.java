@@ -88,7 +88,8 @@ public final class SimRun {
         world.clock().shiftWall(INTO_CLOCK_FLOORS);
         Optional<SimStore> store = plan.tiering().map(tiering -> TierSetup.store(world, tiering));
         this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan), store);
-        this.followerReads = new FollowerReadCheck(cluster);
+        this.followerReads =
+                new FollowerReadCheck(cluster, hasRestore(plan) ? _ -> {} : new DeposedLeaderCheck(cluster)::check);
         Racks racks = racks();
         this.tiers = plan.tiering().map(tiering -> new TierWorkload(cluster, store.orElseThrow(), tiering, racks));
         this.topics = tiers.map(TierWorkload::topics).orElseGet(() -> Topics.untiered(cluster));
@@ -121,6 +122,11 @@ public final class SimRun {
 
     static boolean hasWrongClock(SimPlan plan) {
         return plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ClockFault.WrongClock);
+    }
+
+    /** A restored ZooKeeper can name a deposed leader again. */
+    private static boolean hasRestore(SimPlan plan) {
+        return plan.faults().stream().anyMatch(timed -> timed.fault() instanceof ZooKeeperFault.Restore);
     }
 
     private static boolean hasOutdatedBackup(SimPlan plan) {

@@ -38,7 +38,8 @@ final class FollowerReadRunTest {
     @CsvSource({
         "FOLLOWER_SERVES_COMMITTED, FollowerServesCommitted, 1",
         "FOLLOWER_SERVES_STABLE, CommittedReads, 1",
-        "ONLY_LEADER_REJECTS_OFFSET, PositionKept, 71"
+        "ONLY_LEADER_REJECTS_OFFSET, PositionKept, 71",
+        "REJECTING_LEADER_IS_CONFIRMED, DeposedLeaderKeepsPosition, 25"
     })
     void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {
         Mix planted = TRANSACTIONS.with(SafetyRules.without(waived));

@@ -46,7 +46,7 @@ final class Backlog {
             return 0;
         }
         if (!hasValidPosition(replica)) {
-            return URGENT;
+            return replica.consumerReads().awaitsConfirmation(entry) ? 0 : URGENT;
         }
         if (replica.tier().holds(entry.fetchOffset())) {
             return replica.tier().prepare(entry.fetchOffset()) ? URGENT : 0;
