@@ -14,6 +14,7 @@ import io.tidemark.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -51,13 +52,24 @@ final class DirectCalls implements AutoCloseable {
 
     /** Returns the size of the batches from the partition's start; 0 after an error. */
     int fetch(TopicPartition partition) throws Exception {
+        return fetch(partition, 0, -1, 0)
+                .map(result -> result.batches().remaining())
+                .orElse(0);
+    }
+
+    /**
+     * Returns the partition's result; empty if the whole call has failed.
+     *
+     * @param lastEpoch of the record before the offset, or -1
+     */
+    Optional<Wire.FetchResult> fetch(TopicPartition partition, long offset, int lastEpoch, int maxWaitMs)
+            throws Exception {
         CompletableFuture<Reply<List<Wire.FetchResult>>> reply = new CompletableFuture<>();
-        fetches.fetch(
-                new Wire.FetchCall(0, 1, BATCH_BYTES, List.of(new Wire.FetchPart(partition, -1, 0, -1, BATCH_BYTES))),
-                reply::complete);
-        List<Wire.FetchResult> results =
-                reply.get(2 * WAIT_MS, TimeUnit.MILLISECONDS).orNull();
-        return results == null ? 0 : results.get(0).batches().remaining();
+        Wire.FetchPart part = new Wire.FetchPart(partition, -1, offset, lastEpoch, BATCH_BYTES);
+        fetches.fetch(new Wire.FetchCall(maxWaitMs, 1, BATCH_BYTES, List.of(part)), reply::complete);
+        return Optional.ofNullable(reply.get(maxWaitMs + 2 * WAIT_MS, TimeUnit.MILLISECONDS)
+                        .orNull())
+                .map(List::getFirst);
     }
 
     @Override
