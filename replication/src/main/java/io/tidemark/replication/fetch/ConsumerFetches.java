@@ -74,6 +74,7 @@ final class ConsumerFetches {
 
         private boolean foundData;
         private boolean mustRespond;
+        private boolean holdsRejection;
 
         /** Set if the pass was given up, to be repeated there. */
         private @Nullable ReadPath movesTo;
@@ -219,7 +220,29 @@ final class ConsumerFetches {
                 pass.results[at] = redirect != null ? redirect : read(pass, entry, partition.get());
             }
         }
+        if (pass.holdsRejection && pass.foundData && pass.movesTo == null) {
+            Arrays.setAll(pass.results, at -> besideRecords(pass.results[at]));
+        }
         return pass;
+    }
+
+    /**
+     * kafkajs drops a whole response in which a partition has no leader, and rejoins its group. So a held rejection sends its consumer away
+     * only in a response without records. A deposed leader commits nothing, so it soon gives one.
+     */
+    private static ConsumerFetch.Result besideRecords(ConsumerFetch.Result result) {
+        return result.error() != ErrorCode.LEADER_NOT_AVAILABLE
+                ? result
+                : new ConsumerFetch.Result(
+                        result.partition(),
+                        ErrorCode.OFFSET_NOT_AVAILABLE,
+                        result.message(),
+                        result.highWatermark(),
+                        result.logStartOffset(),
+                        result.batches(),
+                        null,
+                        result.leader(),
+                        result.leaderEpoch());
     }
 
     /** Null unless the position is valid and a follower is to serve it. The response must not wait (KAFKA-13767). */
@@ -303,6 +326,7 @@ final class ConsumerFetches {
     private static void awaitConfirmation(
             Pass pass, ConsumerFetch.Entry entry, Partition partition, PartitionView before) {
         ConsumerReads reads = partition.consumerReads();
+        pass.holdsRejection = true;
         pass.waits.add(new DelayedFetch.Wait(
                 partition::view,
                 PartitionView::servesConsumers,

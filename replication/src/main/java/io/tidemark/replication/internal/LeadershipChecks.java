@@ -24,7 +24,10 @@ public final class LeadershipChecks {
 
     static final Duration OVERDUE_AFTER = Duration.ofSeconds(1);
 
-    /** How long a position is kept for a consumer that has yet to learn the result. */
+    /**
+     * How long a position is kept for a consumer that has yet to learn the result, and may poll seldom. Consumers are not told apart, so
+     * another one with the same offset and epoch would get that result too.
+     */
     static final Duration KEPT_UNUSED = Duration.ofMinutes(10);
 
     /** A fetch may read twice. The time is short, because a successor's log can reach the position later. */

@@ -72,6 +72,29 @@ final class DeposedLeaderTest {
     }
 
     @Test
+    void shouldNotSendTheConsumerAwayInAResponseWithRecords() {
+        TopicPartition other = new TopicPartition("t", 1);
+        broker.add(logs.open(other));
+        broker.become(TestStates.led(other, 1, 1, 1, 1));
+        broker.produce(Acks.LEADER, 0, other, TestLogs.batch("record"));
+        fetch(9, -1);
+        scheduler.advance(Duration.ofSeconds(2));
+        results.clear();
+
+        for (long offset : List.of(0L, 1L)) {
+            List<ConsumerFetch.Entry> entries =
+                    List.of(entry(9, -1), new ConsumerFetch.Entry(other, -1, offset, -1, 10_000));
+            broker.fetchHandler().fetch(new ConsumerFetch.Request(0, 1, 10_000, entries), results::addAll);
+        }
+
+        assertThat(results)
+                .extracting(ConsumerFetch.Result::error)
+                .containsExactly(
+                        ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.NONE, ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.NONE);
+        assertThat(results.get(1).sizeBytes()).isPositive();
+    }
+
+    @Test
     void shouldRejectInTheSameFetchOnceItIsConfirmed() {
         fetch(9, -1);
         fetch(9, 1);
