@@ -5,6 +5,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -151,7 +152,7 @@ public final class LeadershipChecks {
             return;
         }
         store.confirm(sent.stream().map(check -> check.led).distinct().toList(), confirmed -> {
-            settle(sent, Set.copyOf(confirmed));
+            settle(sent, new HashSet<>(confirmed));
             confirmed.forEach(led -> onConfirmed.accept(led.partition()));
             send();
         });

@@ -2,6 +2,7 @@ package io.tidemark.sim.run;
 
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReaderKind;
@@ -10,7 +11,7 @@ import io.tidemark.replication.partition.ConsumerReads;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.check.Violation;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -23,10 +24,11 @@ final class DeposedLeaderCheck {
     private final SimCluster cluster;
 
     /** A position is asked again, to show what the leader makes of ZooKeeper's response. Only looked up, never walked. */
-    private final Map<Partition, Position> asked = new IdentityHashMap<>();
+    private final Map<Leadership, Position> asked = new HashMap<>();
 
-    /** @param deposedEpoch of the leader that is asked */
-    private record Position(int deposedEpoch, long offset, int epoch) {}
+    private record Leadership(TopicId topicId, TopicPartition partition, int leaderEpoch) {}
+
+    private record Position(long offset, int epoch) {}
 
     DeposedLeaderCheck(SimCluster cluster) {
         this.cluster = cluster;
@@ -50,17 +52,17 @@ final class DeposedLeaderCheck {
     }
 
     private void check(int brokerId, Partition deposed, Partition leader) {
-        int deposedEpoch = deposed.view().leaderEpoch();
+        Leadership ended = new Leadership(
+                deposed.topicId(), deposed.partition(), deposed.view().leaderEpoch());
         long end = deposed.log().end().offset();
-        Position position = asked.get(deposed);
-        if (position == null || position.deposedEpoch != deposedEpoch || position.offset <= end) {
+        Position position = asked.get(ended);
+        if (position == null || position.offset <= end) {
             long committed = leader.view().highWatermark();
             if (committed <= end) {
                 return;
             }
-            position =
-                    new Position(deposedEpoch, committed, leader.log().epochs().epochAt(committed - 1));
-            asked.put(deposed, position);
+            position = new Position(committed, leader.log().epochs().epochAt(committed - 1));
+            asked.put(ended, position);
         }
         if (rejects(deposed, position.offset, position.epoch) || rejects(deposed, position.offset, -1)) {
             throw new Violation(
