@@ -7,6 +7,7 @@ import io.tidemark.core.runtime.internal.ThreadCounts;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.Finding;
 import io.tidemark.replication.HighWatermarkCheckpointer;
+import io.tidemark.replication.ReplicaManager;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.replication.fetch.FetchSettings;
 import io.tidemark.replication.follower.FetcherConfig;
@@ -77,13 +78,7 @@ final class Replicas {
                 environment.budget().maxReplicas(),
                 context.metadata()::view,
                 logs.directories());
-        CommitFiles commits =
-                new CommitFiles(environment.files(), logs.directories().directories());
-        replication.replicas().recordCommitsIn(commits, environment.logScheduler());
-        replication
-                .replicas()
-                .confirmLeadershipsIn(new StoredLeaders(context.zooKeeper().session())::confirm);
-        replication.replicas().startup();
+        start(replication.replicas(), context, logs);
         context.health().add(() -> compactionFindings(environment.clock().wallMs()));
         context.health().add(new CorruptLogs(context.config().brokerId(), replication.replicas()::partitions));
         pause = new PausedCleanup(
@@ -92,6 +87,15 @@ final class Replicas {
                         .anyMatch(broker -> broker.softwareVersion().isEmpty()));
         context.health().add(pause);
         sampling = environment.logScheduler().scheduleEvery(DiskIo.SAMPLE_INTERVAL, sample);
+    }
+
+    private static void start(ReplicaManager replicas, BrokerContext context, Logs logs) {
+        BrokerEnvironment environment = context.environment();
+        CommitFiles commits =
+                new CommitFiles(environment.files(), logs.directories().directories());
+        replicas.recordCommitsIn(commits, environment.logScheduler());
+        replicas.confirmLeadershipsIn(new StoredLeaders(context.zooKeeper().session())::confirm);
+        replicas.startup();
     }
 
     private List<Finding> compactionFindings(long wallMs) {
