@@ -50,7 +50,7 @@ final class PositionRejections {
 
     /** The end of an epoch, by which the consumer will judge its position, or the refusal that stands for it. */
     OffsetLookup screen(Published now, int epoch, OffsetLookup end) {
-        ErrorCode error = end instanceof OffsetLookup.Found found && mayBeWrong(now, epoch, found)
+        ErrorCode error = end instanceof OffsetLookup.Found && mayBeWrong(now, epoch)
                 ? errorFor(now, NO_OFFSET, epoch)
                 : ErrorCode.NONE;
         return error == ErrorCode.NONE
@@ -81,15 +81,12 @@ final class PositionRejections {
     }
 
     /**
-     * A successor may have a later epoch, unless the end is left open as in a mirror. It may also have more of an earlier epoch, but not
+     * A successor may have a later epoch. It may also have more of an earlier epoch, but not
      * once it has truncated to this log. So the usual validation after a failover needs no check.
      */
-    private static boolean mayBeWrong(Published now, int epoch, OffsetLookup.Found end) {
+    private static boolean mayBeWrong(Published now, int epoch) {
         int own = now.view().leaderEpoch();
-        if (epoch < 0 || epoch == own || end.offset() == Long.MAX_VALUE) {
-            return false;
-        }
-        return epoch > own || hasUnseenSuccessor(now);
+        return epoch > own || (epoch >= 0 && epoch < own && hasUnseenSuccessor(now));
     }
 
     /** Whether a replica that could be elected has yet to fetch in this leader epoch. */
@@ -101,13 +98,18 @@ final class PositionRejections {
                                 && LocalReplicaState.isCountedOn(state, follower.getKey()));
     }
 
+    /**
+     * A single replica has no successor. A mirror lets every position wait that a successor could have copied ({@link MirrorReach}), and
+     * must reject one that a reset has removed before the copy goes on (M7).
+     */
+    private static boolean needsCheck(PartitionState state) {
+        return state.replicas().size() > 1 && !state.mirror().isMirror();
+    }
+
     private ErrorCode errorFor(Published now, long offset, int epoch) {
         LeadershipChecks used = checks;
         PartitionState state = now.state();
-        if (used == null
-                || state == null
-                || !now.view().servesConsumers()
-                || state.replicas().size() == 1) {
+        if (used == null || state == null || !now.view().servesConsumers() || !needsCheck(state)) {
             return ErrorCode.NONE;
         }
         return switch (used.check(state, offset, epoch)) {

@@ -45,9 +45,11 @@ final class DeposedLeaderCheck {
         });
     }
 
+    /** A mirror's positions are judged by M7. */
     private static boolean isDeposed(Partition replica, Partition leader) {
         return replica.view().servesConsumers()
                 && replica.view().leaderEpoch() < leader.view().leaderEpoch()
+                && replica.state().filter(state -> state.mirror().isMirror()).isEmpty()
                 && replica.topicId().equals(leader.topicId());
     }
 
