@@ -402,8 +402,12 @@ final class GrpcListenersIT {
 
     @Test
     void shouldFailAnAdminCallInItsOwnTimeAndSayThatNothingWasDone() {
+        // Connects first. With this deadline the broker gives up after 620 ms, so the response has half a second to
+        // arrive.
+        assertThat(health(client, "")).isEqualTo(ServingStatus.SERVING);
+
         assertThat(AdminServiceGrpc.newBlockingStub(client)
-                        .withDeadlineAfter(500, TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(1_150, TimeUnit.MILLISECONDS)
                         .createTopic(
                                 CreateTopicRequest.newBuilder().setName("a").build())
                         .getError())
