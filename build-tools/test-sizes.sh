@@ -66,7 +66,6 @@ offer_outside_programs() {
   # The builds use one core, and the rest mostly downloads. offer_releases repeats a build that has failed, and judges it.
   provide_releases &
   releases=$!
-  offer_python_packages
   offer_kafka_clients
   offer_s3proxy
   offer_shells
@@ -85,7 +84,7 @@ further_stages() {
     image=$!
   fi
   run_stage shellcheck unless_unavailable shellcheck "$root/build-tools/lint-scripts" || return
-  stage set-up "the releases, Kafka's clients, S3Proxy, a browser, two shells, and what the Python example needs"
+  stage set-up "the releases, Kafka's clients, S3Proxy, a browser and two shells"
   run_stage set-up offer_outside_programs || return
   [ -z "$image" ] || wait "$image" || true
   run_stage "integration tests and playbooks" further_tests

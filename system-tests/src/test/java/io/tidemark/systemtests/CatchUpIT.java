@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker that was away gets everything that was written meanwhile, however much it is. */
+@Tag("slow")
 final class CatchUpIT {
     private static final String TOPIC = "catch-up";
     private static final int PARTITIONS = 6;

@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ final class LongAbsenceIT {
 
     // I27. Fails if: ReplicaFetchMapper drops the forgotten bound or the census; GrpcTransport sends no transfer
     @Test
+    @Tag("slow")
     void shouldCopyAfreshReportOtherKeysAndHandOver() throws IOException {
         // given
         start(3);

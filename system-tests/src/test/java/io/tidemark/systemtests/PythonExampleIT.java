@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A program in another language, with stubs that a system's own protoc made of the {@code .proto} files and nothing else of
  * ours, publishes, subscribes and reads in a group while a leader is killed: examples/python. Skipped where its packages are missing.
  */
+@Tag("slow")
 final class PythonExampleIT {
     private static final String TOPIC = "from-python";
     private static final int RECORDS = 5_000;

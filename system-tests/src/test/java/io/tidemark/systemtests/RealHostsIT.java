@@ -52,6 +52,7 @@ final class RealHostsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeEveryCodecWithoutWarningsAndExitAsDocumented() throws Exception {
         Path portFile = directory.resolve("port");
         Process zooKeeper = start(

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -282,6 +283,7 @@ final class SecuredClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRenewCertificatesAndThenNoticeADeathLongBeforeItsSessionEnds() throws IOException {
         assertThat(as(root, "topic create load -p 3 -r 3 -c min.insync.replicas=2"))
                 .startsWith("0 ");

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class BadRequestsIT {
     private static final int REQUESTS = 1_000;
+    private static final int FEW_REQUESTS = 300;
     private static final int AT_ONCE = 32;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -161,7 +163,20 @@ final class BadRequestsIT {
         });
     }
 
+    /** The short form: one round, without the comparison of memory. */
     @Test
+    void shouldGiveAFewBadRequestsTheirErrors() throws Exception {
+        long seed = Long.getLong("tidemark.bad.seed", 1);
+        System.out.println("-Dtidemark.bad.seed=" + seed);
+        try (LogWatch logs = new LogWatch()) {
+            assertThat(send(seed, FEW_REQUESTS)).as("seed %s", seed).isEmpty();
+            assertThat(logs.alarms()).as("seed %s", seed).isEmpty();
+        }
+        assertThat(produced(1)).isEqualTo("NONE");
+    }
+
+    @Test
+    @Tag("slow")
     void shouldAnswerEachBadRequestPreciselyAndKeepNothingOfIt() throws Exception {
         // given everything is loaded, open and as large as it gets: as many requests, of each kind, were there before
         long seed = Long.getLong("tidemark.bad.seed", 1);

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker that has many processors and little direct memory. */
+@Tag("slow")
 final class ManyThreadsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int PROCESSORS = 32;

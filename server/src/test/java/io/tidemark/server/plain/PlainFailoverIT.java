@@ -85,6 +85,7 @@ final class PlainFailoverIT {
     // Publish and Subscribe follow a failover. Fails if: what was under way to the old leader is written twice, or
     // lost.
     @Test
+    @Tag("slow")
     void shouldKeepEverythingAcknowledgedOnceAndInOrderWhileALeaderMoves() throws Exception {
         keepEverythingThroughMoves(3);
     }

@@ -106,7 +106,7 @@ final class AfterLossRunTest {
         String plan = producers(6, "v1")
                 + each(1, 3, "at 1500ms duplicate txn-coordinator -> %d permille 900 late 150ms for 2s");
 
-        assertFoundAfter(Excuse.LOST_TXN_STATE, SafetyRule.MARKER_APPLIED_ONCE, "TrueOutcomes", ALL_WIPED + plan);
+        assertFoundAfter(Excuse.LOST_TXN_STATE, SafetyRule.MARKER_APPLIED_ONCE, "TrueOutcomes", ALL_WIPED + plan, 57);
     }
 
     @Test

@@ -37,6 +37,11 @@ final class WrittenPlans {
         assertFound(waived, check, written(plan), hasCause);
     }
 
+    /** For a fault that few seeds show: the search begins at the seed that last showed it. */
+    static void assertFoundAfter(Excuse used, SafetyRule waived, String check, String plan, long recordedSeed) {
+        assertFound(waived, check, written(plan), (run, _) -> run.usedExcuses().contains(used), recordedSeed);
+    }
+
     /** Tells the violations of one check apart. */
     static Predicate<RunResult> says(String text) {
         return result -> result instanceof RunResult.Violated violated
@@ -48,7 +53,16 @@ final class WrittenPlans {
             String check,
             BiFunction<Long, SafetyRules, SimPlan> plans,
             BiPredicate<SimRun, RunResult> hasCause) {
-        long seed = LongStream.rangeClosed(1, SEEDS)
+        assertFound(waived, check, plans, hasCause, 1);
+    }
+
+    private static void assertFound(
+            SafetyRule waived,
+            String check,
+            BiFunction<Long, SafetyRules, SimPlan> plans,
+            BiPredicate<SimRun, RunResult> hasCause,
+            long firstSeed) {
+        long seed = LongStream.range(firstSeed, firstSeed + SEEDS)
                 .filter(each -> {
                     SimRun run = new SimRun(plans.apply(each, SafetyRules.without(waived)), Trace.OFF);
                     RunResult result = run.run();

@@ -17,6 +17,7 @@ final class LeaderChangesIT extends ThreeBrokersIT {
     // Scenario 43: fast leader changes x5 with bounces under load; nothing acknowledged is lost, twice or out of order.
     // Fails if: TruncationRule cuts a new follower to its high watermark instead of to where the histories part.
     @Test
+    @Tag("slow")
     void shouldKeepEverythingThroughFiveFastLeaderChangesWithBounces() throws Exception {
         // given
         start(PARTITIONS, Map.of());

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.producer.ProducerConfig;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Budgets of memory that are as small as they can be. */
+@Tag("slow")
 final class TinyBudgetIT extends ThreeBrokersIT {
     private static final int PARTITIONS = 3;
     private static final int BATCH_BYTES = 1_000;

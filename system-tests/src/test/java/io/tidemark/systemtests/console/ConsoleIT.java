@@ -156,6 +156,7 @@ final class ConsoleIT {
 
     // Fails if: a group's page reads its lag only once; its chart gets no new points
     @Test
+    @Tag("slow")
     void shouldShowTheLagOfAGroupFall() {
         tidemark("topic", "create", "invoices", "-p", "1", "-r", "3");
         produce(100, n -> new ProducerRecord<>("invoices", "invoice " + n));
@@ -196,6 +197,7 @@ final class ConsoleIT {
 
     // Fails if: ApplyForm leaves out the throttle; a dry run is run without --dry-run
     @Test
+    @Tag("slow")
     void shouldPlanApplyAndFinishAMove() {
         tidemark("topic", "create", "archive", "--replica-assignment", "1");
         produce(40, n -> new ProducerRecord<>("archive", "x".repeat(100_000)));
@@ -235,6 +237,7 @@ final class ConsoleIT {
 
     // Fails if: the form does not pass on the chosen mode; the page reads the status only once
     @Test
+    @Tag("slow")
     void shouldShowTheAutopilotAndChangeItsMode() {
         open("");
         enter("nav a[href='./autopilot']");
@@ -262,6 +265,7 @@ final class ConsoleIT {
     // Fails if: refresh.js replaces the page's body; a row has no id; a link or a button is a plain element with a
     // handler
     @Test
+    @Tag("slow")
     void shouldCreateATopicByKeyboardAlone() {
         open("");
         enter("nav a[href='./topics']");
@@ -415,6 +419,7 @@ final class ConsoleIT {
         rules.check();
     }
 
+    // Also starts the killed broker again, which the nested cases need.
     // Fails if: ClusterWatch.isUnreachable is always false; a sampler ends at its first failure
     @Test
     @Order(Order.DEFAULT + 2)
