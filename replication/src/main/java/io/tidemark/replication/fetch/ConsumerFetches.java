@@ -228,7 +228,7 @@ final class ConsumerFetches {
 
     /**
      * kafkajs drops a whole response in which a partition has no leader, and rejoins its group. So a held rejection sends its consumer away
-     * only in a response without records. A deposed leader commits nothing, so it soon gives one.
+     * only in a response without records. While this broker has other records for it, the consumer waits for its next metadata.
      */
     private static ConsumerFetch.Result besideRecords(ConsumerFetch.Result result) {
         return result.error() != ErrorCode.LEADER_NOT_AVAILABLE
