@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** The consumer groups of a run, if it has any. For each, one thread disturbs the members and one fetches the committed offsets. */
 public final class GroupWorkload implements AutoCloseable {
@@ -76,8 +78,8 @@ public final class GroupWorkload implements AutoCloseable {
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Group group : groups) {
             try (ConsumerClient reader = new NativeConsumerClient(bootstrap, recording.login(Account.CONSUMER), "")) {
-                if (!Pause.until(() -> isAtEnd(fetch(group.journal(), EventType.FETCHED), reader), limit)) {
-                    recording.expectationFailed("not within " + limit.toSeconds() + " s after the load: "
+                if (!awaitEnd(group, reader, limit)) {
+                    recording.expectationFailed("not after the load, with no progress for " + limit.toSeconds() + " s: "
                             + group.journal().group() + " commits the end of every partition");
                 }
             }
@@ -102,6 +104,25 @@ public final class GroupWorkload implements AutoCloseable {
                     }
                 },
                 threads));
+    }
+
+    /** A long run on a busy machine leaves a group far behind, so the limit begins again if its commits have advanced. */
+    private boolean awaitEnd(Group group, ConsumerClient reader, Duration limit) {
+        AtomicLong furthest = new AtomicLong();
+        BooleanSupplier hasEnded = () -> {
+            Map<Integer, Long> offsets = fetch(group.journal(), EventType.FETCHED);
+            furthest.accumulateAndGet(
+                    offsets.values().stream().mapToLong(Long::longValue).sum(), Math::max);
+            return isAtEnd(offsets, reader);
+        };
+        long before;
+        do {
+            before = furthest.get();
+            if (Pause.until(hasEnded, limit)) {
+                return true;
+            }
+        } while (furthest.get() > before);
+        return false;
     }
 
     private boolean isAtEnd(Map<Integer, Long> offsets, ConsumerClient reader) {

@@ -70,6 +70,9 @@ final class KafkaSettings {
             // This client's timeout includes connecting, and it disconnects when that is over. With the usual one, it
             // would never get a request through where the handshakes of TLS and SASL are slow.
             settings.put("request.timeout.ms", millis(GroupPlan.REBALANCE_TIMEOUT));
+            // Its poll throws if it cannot fetch the committed offsets for this long. Faults in a row can hide the
+            // coordinator for more than the default of a minute.
+            settings.put("default.api.timeout.ms", millis(Duration.ofMinutes(5)));
         }
         return settings;
     }
