@@ -128,7 +128,7 @@ final class UnknownProducerSimTest {
             if (result != null && error == ErrorCode.NONE) {
                 offsets.put(sequence, result.baseOffset());
             }
-            wasDelayed |= result != null && result.message().contains("after an earlier batch was refused");
+            wasDelayed |= result != null && result.message().contains("an earlier batch may be missing");
             if (--inFlight == 0 && !isDone()) {
                 var unused = threads.schedule(Duration.ofMillis(random.nextInt(100)), this::sendUnacknowledged);
             }

@@ -74,6 +74,9 @@ public final class Partition {
     /** Guarded by the lock, except for its published snapshot. */
     private final LocalReplicaState replica;
 
+    /** When this replica learnt of its leader epoch. Written under the lock, before that epoch is published. */
+    private volatile long epochBeganNs;
+
     /** Creates a replica whose high watermark is not checkpointed. */
     public Partition(
             Log log, int localBrokerId, LongSupplier localBrokerEpoch, ReplicaSettings settings, long highWatermark) {
@@ -182,8 +185,24 @@ public final class Partition {
     public Became become(PartitionState state, long nowNs) {
         Invariant.check(state.topicId().equals(topicId()), () -> "state of another topic for " + partition());
         long brokerEpoch = localBrokerEpoch.getAsLong();
-        Supplier<Became> step = () -> locked(() -> replica.become(state, replica.now(nowNs, brokerEpoch)));
+        Supplier<Became> step = () -> locked(() -> {
+            PartitionState before = replica.published().state();
+            if (before == null || before.leaderEpoch() < state.leaderEpoch()) {
+                epochBeganNs = nowNs;
+            }
+            return replica.become(state, replica.now(nowNs, brokerEpoch));
+        });
         return state.mirror().isMirror() ? cutting(step) : step.get();
+    }
+
+    /** Whether another broker may have led this partition at or after that time of the monotonic clock. */
+    public boolean mayHaveBeenLedElsewhereSince(long sinceNs) {
+        LocalReplicaState.Published now = replica.published();
+        PartitionState state = now.state();
+        if (state == null || now.view().role() != PartitionView.Role.LEADER) {
+            return true;
+        }
+        return state.leaderEpoch() > 0 && state.replicas().size() > 1 && epochBeganNs - sinceNs >= 0;
     }
 
     /**

@@ -370,7 +370,7 @@ public final class ProduceHandler {
 
     private LeaderAppend appendTo(Partition partition, Produce.Part part, Produce.Request request) {
         RefusedBatches.Batch batch = RefusedBatches.Batch.of(request.origin(), part);
-        if (batch == null || !refusedBatches.isOvertaking(batch)) {
+        if (batch == null || !refusedBatches.mayOvertake(batch, partition)) {
             return appendTo(partition, part, request, UnknownProducers.ANY_SEQUENCE);
         }
         // A log that knows the producer decides by itself.

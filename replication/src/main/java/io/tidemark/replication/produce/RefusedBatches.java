@@ -6,6 +6,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.partition.LeaderAppend;
+import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first batch may never come again, because another leader has written it or the producer has given it up. A producer repeats its
  * batches in order, so one that is still sending the later batch after {@link #MAX_DELAY} has no earlier one left.
+ *
+ * <p>A new leader cannot see what is in flight to the old one. So it refuses the first batch of an unknown producer once, and the producer
+ * then sends all that it has in order.
  *
  * <p>Thread-safe. Takes no lock for a producer that has no refused batch.
  */
@@ -115,6 +119,25 @@ final class RefusedBatches {
         this.clock = clock;
     }
 
+    /** Whether an earlier batch of the same producer is expected, or may be on its way back from the partition's last leader. */
+    boolean mayOvertake(Batch batch, Partition partition) {
+        return isOvertaking(batch)
+                || (partition.mayHaveBeenLedElsewhereSince(clock.monotonicNs() - RETENTION.toNanos())
+                        && !isInOrderOfRetries(batch));
+    }
+
+    /** Whether this batch or a later one was refused, so that its producer is now repeating its batches in order. */
+    private boolean isInOrderOfRetries(Batch batch) {
+        List<Refusal> known = refusals.get(batch.key());
+        if (known == null) {
+            return false;
+        }
+        long nowNs = clock.monotonicNs();
+        return known.stream()
+                .anyMatch(refusal ->
+                        refusal.epoch() == batch.epoch() && !refusal.isBefore(batch) && !refusal.hasExpired(nowNs));
+    }
+
     /** Whether an earlier batch of the same producer is expected. */
     boolean isOvertaking(Batch batch) {
         List<Refusal> known = refusals.get(batch.key());
@@ -126,7 +149,7 @@ final class RefusedBatches {
     }
 
     /**
-     * Refuses a batch that {@linkplain #isOvertaking overtakes}, with an error that all clients retry unchanged. OUT_OF_ORDER_SEQUENCE_NUMBER
+     * Refuses a batch that {@linkplain #mayOvertake may overtake}, with an error that all clients retry unchanged. OUT_OF_ORDER_SEQUENCE_NUMBER
      * and UNKNOWN_PRODUCER_ID can be fatal to librdkafka, and fail the records in sarama and kafkajs.
      */
     synchronized LeaderAppend.Refused delay(Batch batch) {
@@ -139,7 +162,7 @@ final class RefusedBatches {
         return new LeaderAppend.Refused(
                 ErrorCode.NOT_ENOUGH_REPLICAS,
                 "producer " + batch.key().producerId() + " sent sequence " + batch.sequence()
-                        + " after an earlier batch was refused; send them again in order",
+                        + ", and an earlier batch may be missing here; send the batches again in order",
                 -1,
                 -1);
     }

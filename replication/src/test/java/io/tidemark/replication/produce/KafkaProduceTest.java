@@ -203,10 +203,11 @@ final class KafkaProduceTest {
     }
 
     @Test
-    void shouldAcceptAnUnknownProducerAtAnySequenceRightAfterAnElection() {
+    void shouldAcceptAnUnknownProducerAtAnySequenceWithOneRetryAfterAnElection() {
         broker.become(TestStates.led(P0, 1, 2, 2, 1));
 
         assertRefused(nativeSend(sequenced(7, 0, 40)), ErrorCode.UNKNOWN_PRODUCER_ID);
+        assertRefused(send(sequenced(7, 0, 40)), ErrorCode.NOT_ENOUGH_REPLICAS);
         assertWritten(send(sequenced(7, 0, 40)), 0);
         assertRefused(send(sequenced(7, 0, 39)), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
@@ -214,6 +215,7 @@ final class KafkaProduceTest {
     @Test
     void shouldKnowOnAFollowerAProducerThatStartedAtAnySequence() {
         // given
+        scheduler.advance(RefusedBatches.RETENTION.plusMillis(1));
         assertWritten(send(sequenced(7, 0, 40)), 0);
         TestBroker next = new TestBroker(2, new ManualEventLoops(scheduler));
         Log copy = new TestLogs(scheduler).open(P0);
@@ -244,6 +246,7 @@ final class KafkaProduceTest {
     /** KIP-360. */
     @Test
     void shouldLetAProducerRaiseItsOwnEpochAndStartAgain() {
+        scheduler.advance(RefusedBatches.RETENTION.plusMillis(1));
         assertWritten(send(sequenced(7, 0, 5)), 0);
         assertWritten(send(sequenced(7, 1, 0)), 1);
 

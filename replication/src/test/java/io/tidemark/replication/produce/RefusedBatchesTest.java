@@ -12,6 +12,7 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
@@ -76,10 +77,49 @@ final class RefusedBatchesTest {
         assertThat(written()).containsExactly(0, 1);
     }
 
+    // Fails if: a new leader takes a batch while the one before it is in flight to the old leader
+    @ParameterizedTest
+    @ValueSource(ints = {0, 143})
+    void shouldKeepTheOrderOfBatchesThatWentToTwoLeaders(int first) {
+        takeOver();
+
+        assertThat(send(first + 1)).isEqualTo(NOT_ENOUGH_REPLICAS);
+        assertThat(send(first + 2)).isEqualTo(NOT_ENOUGH_REPLICAS);
+        assertThat(List.of(send(first), send(first + 1), send(first + 2))).containsOnly(NONE);
+        assertThat(written()).containsExactly(first, first + 1, first + 2);
+    }
+
+    @Test
+    void shouldCostAnUnknownProducerOneRetryAtANewLeader() {
+        takeOver();
+
+        assertThat(List.of(send(40), send(40), send(41))).containsExactly(NOT_ENOUGH_REPLICAS, NONE, NONE);
+    }
+
+    @Test
+    void shouldCostNoRetryToAKnownOrANewProducerAtANewLeader() {
+        send(39);
+        takeOver();
+
+        assertThat(send(40)).isEqualTo(NONE);
+        assertThat(send(P0, batch(PRODUCER + 1, 0, 0))).isEqualTo(NONE);
+    }
+
+    @Test
+    void shouldCostNoRetryOnceNothingIsInFlightToTheOldLeader() {
+        takeOver();
+        scheduler.advance(RefusedBatches.RETENTION);
+        assertThat(send(P0, batch(PRODUCER + 1, 0, 40))).isEqualTo(NOT_ENOUGH_REPLICAS);
+
+        scheduler.advance(INSTANT);
+        broker.become(withAbsentReplica(epoch, epoch + 1));
+        assertThat(send(40)).isEqualTo(NONE);
+    }
+
     @Test
     void shouldDelayNoOtherProducerPartitionOrEpoch() {
         broker.add(logs.open(P1));
-        broker.become(TestStates.led(P1, 1, 1, 1, 1));
+        broker.become(TestStates.led(P1, 1, 0, 0, 1));
         refuse("follower", 40);
 
         assertThat(send(P0, batch(PRODUCER + 1, 0, 41))).isEqualTo(NONE);
@@ -216,6 +256,7 @@ final class RefusedBatchesTest {
             default -> {
                 epoch++;
                 broker.become(TestStates.led(P0, 1, epoch, epoch, 1, 2));
+                scheduler.advance(RefusedBatches.RETENTION.plus(INSTANT));
                 yield NOT_LEADER_OR_FOLLOWER;
             }
         };
@@ -231,9 +272,21 @@ final class RefusedBatchesTest {
         lead();
     }
 
+    /** As the only replica, so that no batch can have gone to another leader. */
     private void lead() {
         epoch++;
-        broker.become(TestStates.led(P0, 1, epoch, epoch, 1));
+        broker.become(TestStates.withReplicas(TestStates.led(P0, 1, epoch, epoch, 1), 1));
+    }
+
+    /** Broker 2 has led, and is now out of sync. */
+    private void takeOver() {
+        follow();
+        epoch++;
+        broker.become(withAbsentReplica(epoch, epoch));
+    }
+
+    private static PartitionState withAbsentReplica(int leaderEpoch, int partitionEpoch) {
+        return TestStates.led(P0, 1, leaderEpoch, partitionEpoch, 1);
     }
 
     private void follow() {
